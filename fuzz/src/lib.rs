@@ -39,7 +39,7 @@ pub fn import(input: &[u8]) {
         }
         // The second part says which column is what.
         "table" | "observations" => {
-            let columns = parts.get(1).map(|part| String::from_utf8_lossy(part)).unwrap_or_default();
+            let columns = parts.get(1).map_or_default(|part| String::from_utf8_lossy(part));
             read(importer, &["t"], &parts, &columns);
         }
         "gemini-cli" => read(importer, &["chats/s.jsonl", "chats/s/a.jsonl"], &parts, ""),

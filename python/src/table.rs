@@ -442,8 +442,7 @@ impl Table {
     #[getter]
     fn notes<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         let of_sweep = |source: &sweep::Sweep| source.job().notes_on(NoteScope::Sweep(&source.sweep()));
-        let mut found =
-            work::run(py, 1, None, |_| self.source.as_ref().map(Py::get).map(of_sweep).unwrap_or_default())?;
+        let mut found = work::run(py, 1, None, |_| self.source.as_ref().map(Py::get).map_or_default(of_sweep))?;
         found.extend(overload_note(&self.columns));
         crate::notes::to_dicts(py, &found)
     }

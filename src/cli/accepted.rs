@@ -79,7 +79,7 @@ fn describe_input(command: Command, name: &str) -> Command {
         if Some(argument.get_id()) != first_input.as_ref() {
             return argument;
         }
-        let remark = argument.get_help().map(ToString::to_string).unwrap_or_default();
+        let remark = argument.get_help().map_or_default(ToString::to_string);
         argument.help(format!("Takes {kinds}. {remark}"))
     })
 }

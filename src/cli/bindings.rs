@@ -69,7 +69,7 @@ pub fn mapped_runs(name: &str, columns: Option<&str>) -> Result<Option<ImportedR
 ///
 /// All problems of the recording, the mapping and the prices.
 pub fn replayed(args: &TraceArgs, prices: Option<PathBuf>, command: &str) -> Result<Value, Problems> {
-    let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
+    let name = args.traces.first().map_or_default(|path| path.display().to_string());
     regular_file::scoped(|| replay_to_json(args, prices, command))
         .map_err(|failure| ImportCaller::Python.hint_problems(failure.into_problems(&name).grouped()))
 }

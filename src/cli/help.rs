@@ -69,7 +69,7 @@ pub(super) fn grouped(root: Command) -> Command {
     for (heading, names) in GROUPS {
         let _ = writeln!(list, "{header}{heading}:{header:#}");
         for command in commands_in_group(&root, names) {
-            let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+            let about = command.get_about().map_or_default(ToString::to_string);
             let line_break = format!("\n{:INDENT$}", "");
             let about = crate::report::render::table::broken(&about, WIDTH - INDENT).join(&line_break);
             let name = command.get_name();

@@ -50,5 +50,5 @@ pub(crate) const COMMANDS: [(&str, &[Kind]); 19] = [
 
 /// Returns the kinds that a command takes; none for a command without an input.
 pub(crate) fn kinds_of(command: &str) -> &'static [Kind] {
-    COMMANDS.iter().find(|(name, _)| *name == command).map(|(_, kinds)| *kinds).unwrap_or_default()
+    COMMANDS.iter().find(|(name, _)| *name == command).map_or_default(|(_, kinds)| *kinds)
 }

@@ -186,7 +186,7 @@ impl<'a> Answer<'a> {
     /// Returns the warnings on the measurements that arise only from comparing them with the simulation.
     pub(crate) fn measured_warnings(&self) -> Vec<Note> {
         let measured = self.reruns.findings.as_ref().and_then(|findings| findings.measured.as_ref());
-        measured.map(|measured| measured.warnings.clone()).unwrap_or_default()
+        measured.map_or_default(|measured| measured.warnings.clone())
     }
 
     /// Returns the default settings that change the time, the cost, the quality or the share of finished runs by at
@@ -212,7 +212,7 @@ impl<'a> Answer<'a> {
     /// Returns the team that the headline names, or one for each condition of the sweep. There is none if nothing is
     /// advised, or if the answer has no rows.
     pub fn chosen(&self) -> Vec<ChosenTeam> {
-        self.advice.sweep().map(|rows| ChosenTeam::all(&rows)).unwrap_or_default()
+        self.advice.sweep().map_or_default(|rows| ChosenTeam::all(&rows))
     }
 
     /// Returns how the choice within a deadline or a budget ended. Of several conditions, the worst counts.

@@ -15,7 +15,7 @@ impl Answer<'_> {
     /// Returns the columns of `sweep.csv`. There are none if the answer does not rest on a sweep.
     #[doc(hidden)]
     pub fn columns(&self) -> Vec<Series> {
-        self.study(Studies::NONE).sweep().map(|answer| answer_rows::columns(&answer)).unwrap_or_default()
+        self.study(Studies::NONE).sweep().map_or_default(|answer| answer_rows::columns(&answer))
     }
 
     /// Returns the columns of `points.csv` with rounded figures.

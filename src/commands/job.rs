@@ -383,7 +383,7 @@ impl Job {
     /// All problems of the table.
     #[doc(hidden)]
     pub fn check_measurements(&self) -> Result<Vec<String>, Problems> {
-        Ok(MeasuredPoints::read(&self.file)?.map(|measured| measured.notes).unwrap_or_default())
+        Ok(MeasuredPoints::read(&self.file)?.map_or_default(|measured| measured.notes))
     }
 
     /// Sets the command that an answer quotes so that the reader can repeat it.
@@ -466,7 +466,7 @@ impl Job {
     /// Returns the notes on the input, including the notes on a table of measurements.
     fn input_and_measurement_notes(&self) -> Vec<Note> {
         let measured = MeasuredPoints::read(&self.file).ok().flatten();
-        [self.note_values(), measured.map(|table| table.note_values()).unwrap_or_default()].concat()
+        [self.note_values(), measured.map_or_default(|table| table.note_values())].concat()
     }
 
     /// Returns the note for a user who sets the number of runs, if that does not affect the times of the requests.

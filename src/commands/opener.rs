@@ -100,7 +100,7 @@ pub(crate) fn reopen(recording: &Recording, asked: &Asked) -> Option<Recording> 
     }
 
     let file = &recording.file;
-    let variants = asked.variants.as_ref().map(|variants_of| variants_of(file)).unwrap_or_default();
+    let variants = asked.variants.as_ref().map_or_default(|variants_of| variants_of(file));
     let compared = variants.iter().flat_map(|variant| &variant.settings).map(|(path, _)| path.as_str());
     let mut paths: Vec<&str> =
         asked.changes.paths().chain(compared).filter(|path| !is_agents(path) && *path != "seed").collect();

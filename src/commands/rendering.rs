@@ -153,7 +153,7 @@ impl<'a> Rendering<'a> {
 
     /// Returns the sentences on the measurements, for a report with its own layout.
     pub(crate) fn measured_sentences(&self) -> Vec<String> {
-        self.comparison_to_add().map(|(sweep, measured)| errors::sentences(sweep, measured)).unwrap_or_default()
+        self.comparison_to_add().map_or_default(|(sweep, measured)| errors::sentences(sweep, measured))
     }
 
     /// Adds the measurements to a document that has the advice and its findings.

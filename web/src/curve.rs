@@ -91,14 +91,14 @@ pub(crate) fn answer(question: &CurveQuestion, parts: &[u8]) -> Result<Value, Fa
     let law_chart = curves.as_ref().and_then(|curves| curves.law_chart(question.is_narrow));
     // The figure of the laws is the main chart, unless the scenario asks about something other than speed.
     let [first_panel, other_panels] =
-        curves.as_ref().map(|curves| curves.chart_in_parts(question.is_narrow)).unwrap_or_default();
+        curves.as_ref().map_or_default(|curves| curves.chart_in_parts(question.is_narrow));
     let is_about_speed = first_panel.is_some() && curves.as_ref().is_some_and(SweepAnswer::is_about_speed);
     let (chart, stack) = if is_about_speed {
         (first_panel, other_panels)
     } else {
         (outline.pictures.first().map(|(_, chart)| chart.clone()), first_panel)
     };
-    let laws = curves.as_ref().map(SweepAnswer::finding_texts).unwrap_or_default();
+    let laws = curves.as_ref().map_or_default(SweepAnswer::finding_texts);
 
     // The paper's answer has no curves beside the laws, but its points are those of any sweep.
     let has_points = curves.is_some() || answer.measured_json().is_some();

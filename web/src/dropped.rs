@@ -65,7 +65,7 @@ impl DroppedJob {
         let job = Job::from(ScenarioFile::parse(&main.path, &main.bytes, &reader)?);
         job.check_measurements()?;
 
-        let unused = unused.lock().map(|paths| paths.clone()).unwrap_or_default();
+        let unused = unused.lock().map_or_default(|paths| paths.clone());
         Ok(DroppedJob { job, root: main.path.clone(), unused })
     }
 

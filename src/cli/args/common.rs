@@ -132,8 +132,7 @@ pub(crate) struct PageArgs {
 /// suggests the first extension.
 pub(in crate::cli) fn file_of(extensions: &'static [&'static str]) -> impl TypedValueParser<Value = PathBuf> {
     PathBufValueParser::new().try_map(move |path| {
-        let extension =
-            path.extension().map(|extension| extension.to_string_lossy().to_lowercase()).unwrap_or_default();
+        let extension = path.extension().map_or_default(|extension| extension.to_string_lossy().to_lowercase());
         let is_known = extensions.contains(&extension.as_str());
         if is_known { Ok(path) } else { Err(format!("expected a file name ending in .{}", extensions[0])) }
     })

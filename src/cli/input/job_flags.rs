@@ -63,7 +63,7 @@ impl JobCommand {
         let usage = format!("brooks {name} [OPTIONS] --tasks <N>\n       brooks {name} [OPTIONS] {inputs}");
 
         command.override_usage(usage).mut_args(|argument| {
-            let help = argument.get_help().map(ToString::to_string).unwrap_or_default();
+            let help = argument.get_help().map_or_default(ToString::to_string);
             match (argument.get_id().as_str(), self.teams) {
                 ("scenario", _) => argument.required(false).default_value("").hide_default_value(true),
                 ("sides", _) => argument.required(false),

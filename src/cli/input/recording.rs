@@ -118,7 +118,7 @@ impl Recording {
     ) -> Result<Recording, Failure> {
         runs.add_removed(&outcome.removed);
 
-        let name = args.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
+        let name = args.traces.first().map_or_default(|path| path.display().to_string());
         let mut recording = Recording::of(&name, runs, prices, files, asked)
             .map_err(|failure| with_suggested_columns(failure, outcome.draft.as_ref()))?;
 

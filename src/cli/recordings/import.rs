@@ -66,7 +66,7 @@ enum Output {
 /// The writer of a single output file, with or without compression.
 enum Writer {
     Plain(AtomicFile),
-    Compressed(zstd::stream::write::Encoder<'static, AtomicFile>),
+    Compressed(Box<zstd::stream::write::Encoder<'static, AtomicFile>>),
 }
 
 impl Output {
@@ -75,7 +75,8 @@ impl Output {
         if name.ends_with(".steps.jsonl") || name.ends_with(".steps.jsonl.zst") {
             let file = AtomicFile::create(path.to_owned())?;
             let writer = if name.ends_with(".zst") {
-                Writer::Compressed(zstd::stream::write::Encoder::new(file, 0).map_err(|error| io_failure(path, error))?)
+                let encoder = zstd::stream::write::Encoder::new(file, 0).map_err(|error| io_failure(path, error))?;
+                Writer::Compressed(Box::new(encoder))
             } else {
                 Writer::Plain(file)
             };

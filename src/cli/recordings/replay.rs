@@ -182,7 +182,7 @@ fn read_questions(console: &Console, args: &ReplayArgs) -> Result<(Vec<Question>
         }
         Ok(())
     })?;
-    let name = args.traces.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
+    let name = args.traces.traces.first().map_or_default(|path| path.display().to_string());
     outcome.notes.extend(series::keep_simulated_run(&name, &mut program_runs)?);
     for run in program_runs {
         collector.add(run);

@@ -127,7 +127,7 @@ impl BaselineInput {
         stored: Option<&RecordedBaseline>,
         mapping: Option<String>,
     ) -> Result<BaselineInput, Failure> {
-        let mut import = stored.map(|stored| stored.details.import.clone()).unwrap_or_default();
+        let mut import = stored.map_or_default(|stored| stored.details.import.clone());
         import.extend(flags.to_stored());
         let options = InputOptions { recording: Some(RecordingFlags::from_stored(&import)), ..InputOptions::default() };
         let has_import_options = !import.is_empty();
@@ -141,7 +141,7 @@ impl BaselineInput {
             } else if !has_import_options {
                 keep_reading_as_team(&mut args, stored);
             }
-            let picker = RunPicker::for_baseline(built_ins.clone()).learning(stored.map(rates_of).unwrap_or_default());
+            let picker = RunPicker::for_baseline(built_ins.clone()).learning(stored.map_or_default(rates_of));
             let recording = read_recording(&args, prices, picker, &mut collector)?;
             (recording.scenario.with_sizes()?, Some(recording))
         } else {

@@ -49,7 +49,7 @@ impl SeriesInput {
             return Ok(None);
         }
 
-        let mut import = stored.map(|stored| stored.details.import.clone()).unwrap_or_default();
+        let mut import = stored.map_or_default(|stored| stored.details.import.clone());
         import.extend(flags.to_stored());
         let options = InputOptions { recording: Some(RecordingFlags::from_stored(&import)), ..InputOptions::default() };
         let mut runs: Vec<Trace> = Vec::new();

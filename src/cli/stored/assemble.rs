@@ -119,7 +119,7 @@ impl<'a> Assembly<'a> {
     /// Writes the rows of a sweep that is too large for an answer.
     fn add_row_groups(&self, plan: &PlanFile, tables: &mut Tables<'_>) -> CommandResult {
         let summary = self.total.summary.as_ref();
-        let advised = summary.map(SweepSummary::advised_rows).unwrap_or_default();
+        let advised = summary.map_or_default(SweepSummary::advised_rows);
 
         let mut points = MergedPoints::new(self.folders, plan)?;
         let mut first_row = 0;

@@ -112,7 +112,7 @@ impl PlanFile {
             baseline: head.baseline,
             scaled: head.scaled,
             width: head.width,
-            built_in: focus.source.scenario().map(UsedBuiltIns::new).unwrap_or_default(),
+            built_in: focus.source.scenario().map_or_default(UsedBuiltIns::new),
             focus,
             points: sweep.points(),
             replications: sweep.replications(),

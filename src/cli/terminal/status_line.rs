@@ -109,7 +109,7 @@ impl StatusLine {
     fn redraw(&self, reads_stdin: bool) {
         let mut state = self.lock();
         let on_terminal = std::io::stderr().is_terminal();
-        let offer = self.update_offer(&mut state).map(|offer| format!("; {offer}")).unwrap_or_default();
+        let offer = self.update_offer(&mut state).map_or_default(|offer| format!("; {offer}"));
         if let Some(bar) = state.running_bar() {
             // The prefix is the bar's second field for free text, and the template puts it last.
             bar.set_prefix(offer);

@@ -177,7 +177,7 @@ pub(crate) trait Advice: Send + Sync {
 
     /// Returns the content of a page.
     fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
-        let missing_points_warning = self.sweep().map(|answer| missing(answer.sweep(), origin)).unwrap_or_default();
+        let missing_points_warning = self.sweep().map_or_default(|answer| missing(answer.sweep(), origin));
         let mut page = self.document(Detail::PAGE.verbose(is_verbose));
         page.warn_first(&missing_points_warning);
         page

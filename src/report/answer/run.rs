@@ -111,7 +111,7 @@ impl Advice for RunAdvice<'_> {
     }
 
     fn page(&self, _: &Provenance, _: bool) -> Document {
-        let timeline = self.timeline.as_ref().map(Timeline::to_html).unwrap_or_default();
+        let timeline = self.timeline.as_ref().map_or_default(Timeline::to_html);
         let mut pictures = vec![("Timeline".to_owned(), timeline)];
         let mut page = if let Some(workflow) = self.workflow.shown() {
             workflow.document(Detail::PAGE)

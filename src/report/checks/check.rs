@@ -328,7 +328,7 @@ fn percent_json(share: f64) -> Value {
 }
 
 fn best_team_json(team: &BestTeam) -> Value {
-    let [earlier_slots, slots] = team.slots.as_ref().map(|(_, counts)| *counts).unwrap_or_default();
+    let [earlier_slots, slots] = team.slots.as_ref().map_or_default(|(_, counts)| *counts);
     let [before, now] = [(&team.before, earlier_slots), (&team.now, slots)]
         .map(|(point, slots)| json!({ "agents": point.agents, "architecture": point.architecture, "slots": slots }));
     let loss = team.ranking.as_ref().and_then(|ranking| Some(ranking.causes.first()?.cause.kind.key));

@@ -21,10 +21,10 @@ pub(super) fn lines(recorded: &[StoredChoice], present: &[StoredChoice]) -> Vec<
                 "the best team{scope} now has {team} and takes {time}; before, more agents kept helping"
             ));
         } else if !before.is_same_team(now) {
-            let effect = figures.map(|(name, values)| format!(", and the {name} {values}")).unwrap_or_default();
+            let effect = figures.map_or_default(|(name, values)| format!(", and the {name} {values}"));
             lines.push(format!("the best team{scope} went {}{effect}", old_and_new(before, now)));
         } else if figures.is_some() || recorded.len() == 1 {
-            let effect = figures.map(|(name, values)| format!(", and the {name} went {values}")).unwrap_or_default();
+            let effect = figures.map_or_default(|(name, values)| format!(", and the {name} went {values}"));
             lines.push(format!("the best team{scope} still has {}{effect}", plural(now.agents, "agent")));
         }
     }

@@ -88,7 +88,7 @@ fn describe_advice(change: &CurveChange) -> Option<String> {
         let times = change.time_of(&team.before).zip(change.time_of(&team.now));
         let times = times.and_then(|(before, now)| format_values(before, now));
         let effect = times.map(|(name, values)| format!(", and the {name} {values}"));
-        let effect = effect.map(|effect| effect + &describe_former_advice(change, team)).unwrap_or_default();
+        let effect = effect.map_or_default(|effect| effect + &describe_former_advice(change, team));
         return Some(format!("{subject}{scope} went {}{effect}", change.format_old_and_new(team)));
     }
 
@@ -105,7 +105,7 @@ fn describe_advice(change: &CurveChange) -> Option<String> {
             let now = change.per_request(&team.now);
             let changed = now.most_moved().filter(|metric| metric.verdict.is_change());
             let values = changed.and_then(|metric| format_values(metric, metric));
-            let effect = values.map(|(name, values)| format!(", and the {name} went {values}")).unwrap_or_default();
+            let effect = values.map_or_default(|(name, values)| format!(", and the {name} went {values}"));
             // A team that has moved would have come first.
             let others = if change.study.advice.len() > 1 { "; it has not moved under any condition" } else { "" };
             format!("{subject}{scope} {unchanged} {size}{effect}{others}")

@@ -52,7 +52,7 @@ pub(super) fn opening_sentence(comparison: &RequestComparison, old: &str) -> Str
 
 /// `pass` is the phrase for a comparison that passes.
 fn headline_with(comparison: &RequestComparison, pass: &str) -> String {
-    let missing = missing_requests(comparison).map(|missing| format!("; {missing}")).unwrap_or_default();
+    let missing = missing_requests(comparison).map_or_default(|missing| format!("; {missing}"));
     main_finding(comparison, pass) + &missing + &pairing_caveat(comparison) + &cost_caveat(comparison)
 }
 
@@ -408,7 +408,7 @@ pub(super) fn describe_change(comparison: &RequestComparison, finding: &StepFind
         }
         StepMetric::Cache => instead_of_before("reads", number::percent, " of its input from the prompt cache"),
         StepMetric::Price(cause) => {
-            let cause = cause.map(|cause| format!(", because of {cause}")).unwrap_or_default();
+            let cause = cause.map_or_default(|cause| format!(", because of {cause}"));
             instead_of_before("costs", number::money, " per million tokens") + &cause
         }
         StepMetric::InputTokens if finding.step.as_ref().is_some_and(|step| step.is_tool) => {
@@ -567,7 +567,7 @@ pub(crate) fn advice(comparison: &RequestComparison) -> String {
         return format!("to decide, record the token usage of {} before and after the change", one_line(role));
     }
     for finding in comparison.suspicions() {
-        let step = finding.step.as_ref().map(|step| one_line(&step.name)).unwrap_or_default();
+        let step = finding.step.as_ref().map_or_default(|step| one_line(&step.name));
         match finding.metric {
             StepMetric::Runaway(_) => {
                 return format!("check what ends the loop of {step}; to decide, record more requests");

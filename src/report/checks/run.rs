@@ -29,7 +29,7 @@ impl RunWords<'_> {
                 return format!("no regression found, but {longer}");
             }
             let times = self.time.map(|time| time.seconds.map(number::seconds));
-            let times = times.map(|[before, now]| format!(" ({before} before, {now} now)")).unwrap_or_default();
+            let times = times.map_or_default(|[before, now]| format!(" ({before} before, {now} now)"));
             return format!("no regression found in {}{times}", plural(self.run.tasks[1], self.unit()));
         };
 
@@ -38,7 +38,7 @@ impl RunWords<'_> {
                 format!("it scales {}: {}", verdict.name(), recorded_time::describe(time))
             }
             (RunMetricKind::Time, Some(verdict), Some(time)) if verdict.is_change() => recorded_time::describe(time),
-            _ => self.finding(metric) + &longer.map(|longer| format!(", and {longer}")).unwrap_or_default(),
+            _ => self.finding(metric) + &longer.map_or_default(|longer| format!(", and {longer}")),
         }
     }
 
@@ -69,7 +69,7 @@ impl RunWords<'_> {
                 format!("the tokens of {now} of the calls are unknown, against {before} in the baseline")
             }
             Some(RunDoubt::OtherModel) => {
-                let change = self.run.model_change.as_ref().map(describe_models).unwrap_or_default();
+                let change = self.run.model_change.as_ref().map_or_default(describe_models);
                 format!("{change}, and the effect on the cost is unknown")
             }
             Some(RunDoubt::FewTasks) if self.run.is_mock => "one task is too few to rule out more failures".to_owned(),

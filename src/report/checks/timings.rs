@@ -148,7 +148,7 @@ impl<'a> CurveWords<'a> {
                 format!("it scales better: {}", self.speedups())
             }
             TimingFinding::Slower | TimingFinding::Faster => {
-                curve.level.map(|level| describe_level(curve.kind, level)).unwrap_or_default()
+                curve.level.map_or_default(|level| describe_level(curve.kind, level))
             }
             TimingFinding::MissingRuns if self.comparison.lacks_recorded_times => NO_RECORDED_TIMES.to_owned(),
             TimingFinding::MissingRuns if curve.sizes.is_empty() => {
@@ -159,7 +159,7 @@ impl<'a> CurveWords<'a> {
                 format!("the table has no finished run at {}", short_list(sizes))
             }
             TimingFinding::MuchSlower => {
-                let level = curve.level.map(|level| describe_level(curve.kind, level)).unwrap_or_default();
+                let level = curve.level.map_or_default(|level| describe_level(curve.kind, level));
                 format!("every size is over twice as slow: {level}")
             }
             TimingFinding::UnknownNoise => "there are too few runs to tell a change from noise".to_owned(),

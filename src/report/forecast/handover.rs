@@ -62,7 +62,7 @@ pub(crate) fn to_schedule(forecast: &Forecast) -> String {
          task.\n\n{}",
         markdown(forecast.scenario().name()),
         markdown(&advice(forecast)[0]),
-        plan.map(describe_origin).unwrap_or_default(),
+        plan.map_or_default(describe_origin),
         table(&rows)
     );
     text.push_str(&describe_stalls(forecast, &stalls));
@@ -93,9 +93,8 @@ fn task_row(
     let facts = &forecast.handover.run.facts;
     let dependencies = &facts.tasks[task.id.index()].depends_on;
     let planned = forecast.scenario().plan().zip(plan_task);
-    let location = planned.map(|(plan, task)| source_location(plan, task)).unwrap_or_default();
-    let [time, calls, sized_as] =
-        planned.map(|(plan, task)| size_cells(plan, task).map(|cell| cell.raw)).unwrap_or_default();
+    let location = planned.map_or_default(|(plan, task)| source_location(plan, task));
+    let [time, calls, sized_as] = planned.map_or_default(|(plan, task)| size_cells(plan, task).map(|cell| cell.raw));
     let is_unsized = time.is_empty() && calls.is_empty();
 
     let cells = [

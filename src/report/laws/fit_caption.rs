@@ -216,7 +216,7 @@ fn baseline(study: &Study, time_unit: Option<&str>) -> Option<String> {
         return None;
     }
     let origin = if study.sample.one().is_some() { "measured" } else { "estimated" };
-    let unit = time_unit.map(|unit| format!("\u{a0}{unit}")).unwrap_or_default();
+    let unit = time_unit.map_or_default(|unit| format!("\u{a0}{unit}"));
     let values = if kind == MeasurementKind::Response { "Throughputs" } else { "Speedups" };
     Some(format!(
         "{values} are relative to size 1, where the {origin} time is {}{unit}.",

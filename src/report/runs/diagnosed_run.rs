@@ -40,7 +40,7 @@ impl<'a> DiagnosedRun<'a> {
 
     /// Returns the bottleneck and the remedies that helped, one per line.
     pub fn causes(&self) -> Vec<String> {
-        self.diagnosis.as_ref().map(causes::lines).unwrap_or_default()
+        self.diagnosis.as_ref().map_or_default(causes::lines)
     }
 
     pub(crate) fn stream_warning(&self) -> Option<Note> {

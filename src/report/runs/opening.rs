@@ -44,7 +44,7 @@ impl Opening<'_> {
 
     /// Returns "take 9m 00s and cost $1.65". `ending` is "s" after a singular subject.
     fn time_and_cost(&self, run: &Metrics, ending: &str) -> String {
-        let cost = self.cost(run).map(|cost| format!(" and cost{ending} {cost}")).unwrap_or_default();
+        let cost = self.cost(run).map_or_default(|cost| format!(" and cost{ending} {cost}"));
         format!("take{ending} {}{cost}", run.makespan)
     }
 
@@ -55,7 +55,7 @@ impl Opening<'_> {
             (_, Some(limit)) => format!("stopped at {}", limit.name),
             (_, None) => "ran out of time".to_owned(),
         };
-        let cost = self.cost(&report.run).map(|cost| format!(", having spent {cost}")).unwrap_or_default();
+        let cost = self.cost(&report.run).map_or_default(|cost| format!(", having spent {cost}"));
 
         let mut lines =
             vec![format!("This run did not finish: {} {ending} after {}{cost}.", self.team(), report.run.makespan)];

@@ -245,7 +245,7 @@ impl OptimalWords<'_> {
     }
 
     fn team_with_figures(self, team: &CandidateTeam) -> String {
-        let figures = self.result.outcome(team).map(|outcome| self.figures(&outcome)).unwrap_or_default();
+        let figures = self.result.outcome(team).map_or_default(|outcome| self.figures(&outcome));
         format!("{}: {figures}", team_names::in_short(team.agents, &self.organisation(team)))
     }
 

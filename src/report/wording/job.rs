@@ -125,7 +125,7 @@ pub(crate) fn agents_line(summary: &SweepSummary) -> Option<String> {
 
 /// Returns the start of [`agents_line`], and its sentence on exclusive claims if that is a separate one.
 pub(crate) fn agents_sentences(summary: &SweepSummary) -> Option<(String, Option<String>)> {
-    let figures = summary.agent_outline().map(agent_figures).unwrap_or_default().join(", ");
+    let figures = summary.agent_outline().map_or_default(agent_figures).join(", ");
     let has_teams = summary.largest_team.is_some() || (summary.points > 0 && summary.agents(0) > 1);
     let has_one_architecture = has_teams && summary.architectures.len() <= 1;
     let work = if has_one_architecture { team_names::how_they_work(summary.architecture(0)) } else { None };

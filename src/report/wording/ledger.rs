@@ -48,7 +48,7 @@ pub(crate) fn describe_steps(ledger: &Ledger, is_table: bool, name: Option<&str>
     } else {
         format!("in {}", counted(ledger.runs, if ledger.requests == ledger.runs { "request" } else { "run" }))
     };
-    let name = name.map(|name| format!(" ({})", one_line(name))).unwrap_or_default();
+    let name = name.map_or_default(|name| format!(" ({})", one_line(name)));
     format!("Read {rows}{}, {runs}{name}.", listed(&steps))
 }
 

@@ -54,7 +54,7 @@ pub(in crate::report) fn how_they_work(label: &str) -> Option<String> {
         Some(("of", _)) => format!("form a team {phrase}"),
         _ => format!("work {phrase}"),
     };
-    let parameters = parameters.map(|parameters| format!(", {parameters}")).unwrap_or_default();
+    let parameters = parameters.map_or_default(|parameters| format!(", {parameters}"));
     Some(format!("{clause} ({name}{parameters})"))
 }
 

@@ -46,7 +46,7 @@ impl<'a> TradeOffWords<'a> {
         if let [_, .., last] = &mut teams[..] {
             last.insert_str(0, "and ");
         }
-        let scope = self.scope.as_ref().map(|clause| format!("{clause}, ")).unwrap_or_default();
+        let scope = self.scope.as_ref().map_or_default(|clause| format!("{clause}, "));
         capitalised(&format!("{scope}more {}s keep helping: {}", self.member, teams.join(", ")))
     }
 
@@ -69,7 +69,7 @@ impl<'a> TradeOffWords<'a> {
         let cost = number::money(self.trade_off.largest().cost()?);
         let is_exact = self.trade_off.teams.iter().filter_map(ShownSize::cost).all(|own| number::money(own) == cost);
         let recorded = self.recorded_cost.map(number::money).filter(|recorded| *recorded != cost);
-        let comparison = recorded.map(|recorded| format!(", versus {recorded} as recorded")).unwrap_or_default();
+        let comparison = recorded.map_or_default(|recorded| format!(", versus {recorded} as recorded"));
         Some(format!("Each {} costs {}{cost}{comparison}.", self.group, if is_exact { "" } else { "about " }))
     }
 
@@ -100,11 +100,11 @@ impl<'a> TradeOffWords<'a> {
         let AgentDemand { requests, tokens, long_calls } = self.trade_off.demand?;
         let opening = format!("A provider's limit may set the size, as each {}", self.member);
         let Some(LongCalls { seconds, of_largest }) = long_calls else {
-            let tokens = tokens.map(|tokens| format!(" and {} tokens", number::tokens(tokens))).unwrap_or_default();
+            let tokens = tokens.map_or_default(|tokens| format!(" and {} tokens", number::tokens(tokens)));
             return Some(format!("{opening} needs {}{tokens} a minute.", fractional_requests(requests)));
         };
 
-        let size = tokens.map(|tokens| format!(" of {} tokens", number::tokens(tokens))).unwrap_or_default();
+        let size = tokens.map_or_default(|tokens| format!(" of {} tokens", number::tokens(tokens)));
         Some(format!(
             "{opening} sends a request{size} every {}. For {}, that is {} a minute, after {} at the start.",
             number::seconds(seconds),

@@ -225,7 +225,7 @@ fn an_election_over_a_bad_network_needs_a_quorum_to_avoid_two_leads() {
         let is_doubled = |replication: &u64| {
             let (log, _) = run(&scenario, *replication);
             let mut terms: Vec<u32> = incidents(&log, IncidentKind::Elected).map(|elected| elected.number).collect();
-            assert!(!terms.is_empty());
+            assert_ne!(terms, [] as [u32; 0]);
             terms.sort_unstable();
             terms.windows(2).any(|pair| pair[0] == pair[1])
         };

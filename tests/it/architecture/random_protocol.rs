@@ -57,7 +57,7 @@ fn dice(roll: fn(&mut AgentRandom) -> u32, forbidden: &[[u32; 2]]) -> ProtocolRe
 fn counterexample(scenario: &Scenario) -> ProtocolResult<String> {
     let found = explore(scenario, &ExplorationBounds::of(scenario), &mut |_| ())?.violation;
     let run = found.map(|violation| LoggedRun::counterexample(scenario, &violation));
-    Ok(run.map(|run| narrate(&run.facts, &run.log)).unwrap_or_default())
+    Ok(run.map_or_default(|run| narrate(&run.facts, &run.log)))
 }
 
 #[test]

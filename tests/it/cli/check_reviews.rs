@@ -141,7 +141,7 @@ fn record_and_check_name_the_sizes_that_the_baseline_lacks() {
     write(&folder, JOB);
     let record = run(&folder, "baseline record job.yaml -n 1,2").done();
     assert!(record.contains("too few for a curve") && record.contains("4 and 8 agents"), "{record}");
-    assert!(annotations(&run(&folder, "check --github").done()).is_empty());
+    assert_eq!(annotations(&run(&folder, "check --github").done()), [] as [&str; 0]);
 
     // The cap affects only the sizes that were not recorded.
     write(&folder, &format!("{JOB}{CAP}"));
@@ -257,7 +257,7 @@ fn load_is_priced_per_request_on_the_screen_and_per_run_in_json() {
         POOL.replace("9s", "9s, output: 1000").replace("[5, 8, 12]", "[3, 8]") + "prices: { input: 0, output: 20 }\n";
     let folder = recorded(&job);
     // Three workers were already too few.
-    assert!(annotations(&run(&folder, "check -t 1 --github").done()).is_empty());
+    assert_eq!(annotations(&run(&folder, "check -t 1 --github").done()), [] as [&str; 0]);
     write(&folder, &job.replace("output: 20", "output: 30"));
 
     let screen = run(&folder, "check -t 1").exits(1).stdout;

@@ -149,7 +149,7 @@ fn data_goes_to_stdout_and_messages_to_stderr() {
     }
     assert!(brooks("sweep hello --reps 2 --verbose").run().stderr.contains("runs in"));
     // Errors are told to the quiet too.
-    assert!(!brooks("run nope --quiet").run().stderr.is_empty());
+    assert_ne!(brooks("run nope --quiet").run().stderr, "");
 }
 
 #[test]

@@ -146,7 +146,7 @@ fn sides_of_a_comparison_keep_the_settings_inside_them() {
     let compare = |options: &str| mean_times(&ask(JOB, &format!("compare - --between {options}")).json());
     let typed = compare("team.profile=quick,team.profile=strong --error-rate 0.5");
 
-    assert!(!typed.is_empty());
+    assert_ne!(typed, [] as [f64; 0]);
     assert_eq!(typed, compare("team.profile=quick+error_rate=0.5,team.profile=strong+error_rate=0.5"));
     assert!(compare(&format!("self_claim,preassigned {LATE_CLAIMS}")).contains(&120.0));
 }

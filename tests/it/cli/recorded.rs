@@ -185,8 +185,8 @@ fn import_keeps_all_runs_in_combined_or_separate_files() {
     assert_eq!(json(&["import", "auto", &packed])["traces"], expected);
     assert_eq!(json(&["import", "auto", &plain])["traces"], expected);
     let first = path(&folder, "each/same.steps.jsonl");
-    assert!(std::fs::read_to_string(first).expect("written") == parts[0]);
-    assert!(std::fs::read_to_string(&plain).expect("written") == parts.concat());
+    assert_eq!(std::fs::read_to_string(first).expect("written"), parts[0]);
+    assert_eq!(std::fs::read_to_string(&plain).expect("written"), parts.concat());
 }
 
 /// The header of a file of one run.

@@ -228,7 +228,7 @@ fn verbose_replay_has_the_shares_of_the_plain_one() {
         text.lines().filter(|line| line.contains('%')).map(str::to_owned).collect::<Vec<_>>()
     });
 
-    assert!(!plain.is_empty());
+    assert_ne!(plain, [] as [String; 0]);
     assert_eq!(plain, verbose);
 }
 

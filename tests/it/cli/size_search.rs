@@ -36,7 +36,7 @@ fn searched_team_is_a_row_with_the_runs_of_a_stated_one() {
     let searched = json(&job);
     let listed: Vec<String> = sizes(&searched["rows"]).iter().map(u64::to_string).collect();
     let stated = json(&format!("{job} -n {}", listed.join(",")));
-    assert!(!sizes(&searched["searched"]).is_empty());
+    assert_ne!(sizes(&searched["searched"]), [] as [u64; 0]);
     for key in ["chosen", "advice"] {
         assert_eq!(searched[key], stated[key], "{key}");
     }

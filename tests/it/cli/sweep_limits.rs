@@ -33,7 +33,7 @@ fn rust_job_keeps_its_deadline_under_changes() {
 
     let slower = job.with(&Changes::default().set("latency", "20s")).unwrap();
     assert_eq!(slower.sweep().unwrap().chosen()[0].agents, 10);
-    assert!(job.with_deadline("5s").unwrap().sweep().unwrap().chosen().is_empty());
+    assert_eq!(job.with_deadline("5s").unwrap().sweep().unwrap().chosen(), [] as [brooks::ChosenTeam; 0]);
     assert!(EqualTasks::new(60).budget("2usd").job().is_err());
 }
 

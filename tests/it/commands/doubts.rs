@@ -57,20 +57,20 @@ fn run_warns_of_unmodelled_errors_only_if_the_lead_is_weaker_than_its_workers() 
     assert!(text_of(weak_lead).contains("boss"), "{weak_lead}");
     assert_shows(&ask("run -", &team(0.4, 0.1)).done(), weak_lead);
 
-    assert!(kinds("run -", &team(0.1, 0.4)).is_empty());
+    assert_eq!(kinds("run -", &team(0.1, 0.4)), [] as [serde_json::Value; 0]);
 }
 
 #[test]
 fn sweep_warns_about_plan_quality_only_when_comparing_architectures_of_fallible_agents() {
     let line = "sweep - -n 4 -a self_claim,lead_assigned";
     assert_eq!(kinds(line, TEAM), ["plan_quality"]);
-    assert!(kinds(line, "team: { profile: { latency: 10s } }").is_empty());
-    assert!(kinds("sweep - -n 2,4", TEAM).is_empty());
+    assert_eq!(kinds(line, "team: { profile: { latency: 10s } }"), [] as [serde_json::Value; 0]);
+    assert_eq!(kinds("sweep - -n 2,4", TEAM), [] as [serde_json::Value; 0]);
 }
 
 #[test]
 fn sweep_warns_that_votes_are_assumed_independent_unless_correlation_is_set() {
     let vote = format!("{TEAM}agreement: {{ of: 3 }}\n");
     assert_eq!(kinds("sweep - -n 4", &vote), ["independent_votes"]);
-    assert!(kinds("sweep - -n 4", &format!("{vote}error_correlation: 0")).is_empty());
+    assert_eq!(kinds("sweep - -n 4", &format!("{vote}error_correlation: 0")), [] as [serde_json::Value; 0]);
 }

@@ -82,7 +82,7 @@ fn slow_the_diagnosis_identifies_each_mechanism_when_it_is_the_cause() {
 
 #[test]
 fn diagnosis_finds_no_bottleneck_in_healthy_team() {
-    assert!(causes("run", &[]).is_empty());
+    assert_eq!(causes("run", &[]), [] as [serde_json::Value; 0]);
     let text = command(&["run"], &[]).run().done();
     assert!(!text.contains("Bottleneck") && !text.contains("Try "), "{text}");
 }

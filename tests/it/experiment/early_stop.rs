@@ -90,7 +90,7 @@ fn slow_searched_teams_find_their_own_number_of_runs() {
     let document = sweep_json(&BATCH.replace("parallel_fraction: 1", "parallel_fraction: 0.6, free: after"), "-n auto");
 
     let searched = document["searched"].as_array().expect("a list");
-    assert!(!searched.is_empty());
+    assert_ne!(searched.len(), 0);
     assert!(searched.iter().all(|row| row["runs"] == 20), "{searched:?}");
 }
 

@@ -111,7 +111,7 @@ fn warns_that_swept_slots_are_not_searched() {
     assert_eq!(swept[0]["level"], "warning");
     let text = swept[0]["text"].to_string();
     assert!(text.contains("slots = 3") && text.contains("brooks sweep"), "{text}");
-    assert!(warnings(POOL).is_empty());
+    assert_eq!(warnings(POOL), [] as [serde_json::Value; 0]);
 }
 
 #[test]

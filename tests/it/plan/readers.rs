@@ -68,7 +68,7 @@ fn finished_task_does_not_break_implicit_chain() {
     let plan = read("t.md", text);
     assert_eq!((plan.format(), plan.finished()), (PlanFormat::OpenSpec, 1));
     assert_eq!(shape(&plan), "1.1 1.10<1.1 2.1<1.10");
-    assert!(plan.warnings().is_empty());
+    assert_eq!(plan.warnings(), []);
     assert_eq!(shape(&read_as("t.md", text, Reading::Sections)), "1.1 1.10 2.1<1.1,1.10");
     assert_eq!(shape(&read_as("t.md", text, Reading::Independent)), "1.1 1.10 2.1");
 }

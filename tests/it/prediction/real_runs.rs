@@ -68,7 +68,7 @@ fn assigned_tasks_keep_their_curve_and_pass_through_the_recording() {
     let folder = folder();
     let document = sweep(&folder, &format!("{CENTRALIZED} -n 1,3,5 --seed 8"));
     assert_row_is_recording(&document, 1, CENTRALIZED);
-    assert!(doubts(&document).is_empty());
+    assert_eq!(doubts(&document), [] as [&str; 0]);
 
     // The paper's other runs of this job took 30.4 s with one agent and 14.9 s with five, at the median.
     let times = column(&document, "makespan_s.mean");

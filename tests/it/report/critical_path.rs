@@ -233,7 +233,7 @@ workload:
 architecture: preassigned
 team: {agents: 2, profile: {latency: 30s}}";
 
-    assert!(outlined_tasks(text).is_empty());
+    assert_eq!(outlined_tasks(text), [] as [String; 0]);
 }
 
 #[test]

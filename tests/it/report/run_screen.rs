@@ -74,7 +74,7 @@ fn stalled_run_starts_with_its_ending_and_the_reason() {
 
 #[test]
 fn narrated_run_has_no_lanes() {
-    assert!(lanes(&run_example("crash", "--narrate")).is_empty());
+    assert_eq!(lanes(&run_example("crash", "--narrate")), [] as [(String, String); 0]);
 }
 
 #[test]

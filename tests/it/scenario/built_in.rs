@@ -119,7 +119,7 @@ fn conflicts_grow_unless_a_lock_prevents_them() {
         for policy in ["last_writer_wins", "optimistic"] {
             assert!(of(policy, fewer) < of(policy, more), "{policy}: {fewer} and {more} agents");
         }
-        assert!(of("lock", more) == 0.0);
+        assert_eq!(of("lock", more), 0.0);
     }
     let time = |policy: &str, agents| mean(row(&conflicts, &[policy], agents), "makespan_s");
     for policy in ["last_writer_wins", "optimistic"] {

@@ -1,5 +1,4 @@
 //! Scenarios that are right, and what becomes of them.
-#![expect(clippy::float_cmp, reason = "the values are those of the file, not computed")]
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,5 +1,4 @@
 //! Keys of a scenario with defaults and inheritance of their own, and combinations that are refused.
-#![expect(clippy::float_cmp, reason = "the values are those of the file, not computed")]
 
 use std::sync::Arc;
 

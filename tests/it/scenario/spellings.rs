@@ -62,7 +62,7 @@ fn partial_profile_gets_a_note() {
     note(&notes("team: { profile: { error_rate: 0.1 } }"), "team.profile");
 
     let failing = "team: { profile: { base: plain, error_rate: 0.5 } }";
-    assert!(keys_in(&notes(failing)["notes"]).is_empty());
+    assert_eq!(keys_in(&notes(failing)["notes"]), [] as [&str; 0]);
     let escalating = notes(&format!("{failing}\nescalation: {{ after: 1, profile: {{ error_rate: 0 }} }}"));
     let remark = "escalation.profile: it replaces the team's profile and inherits nothing; add base: plain";
     assert!(escalating["notes"].to_string().contains(remark), "{}", escalating["notes"]);

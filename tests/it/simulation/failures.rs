@@ -1,7 +1,5 @@
 //! Failures: nobody sees them directly. A detector suspects, others take over, and each reaction has its price in time.
 
-#![expect(clippy::float_cmp, reason = "times are whole seconds")]
-
 use brooks::internal::architecture::names;
 use brooks::internal::record::{Ending, Entry, IncidentKind, Log, Metrics};
 use brooks::internal::scenario::ScenarioFile;

@@ -29,7 +29,7 @@ fn said(lines: &[&str]) -> Vec<String> {
 fn trace_reader_reports_location_of_each_problem() {
     let a = step("a", 0, 5, "");
     let b = step("b", 5, 9, r#","after":["a"]"#);
-    assert!(said(&[HEADER, &a, &b]).is_empty());
+    assert_eq!(said(&[HEADER, &a, &b]), [] as [String; 0]);
     let cases: &[(&[&str], &[&str])] = &[
         (&[], &["t.steps.jsonl: the file is empty; expected a header line"]),
         (
@@ -194,7 +194,7 @@ fn import_skips_and_counts_damaged_runs() {
         "{}",
         strict.stderr
     );
-    assert!(strict.stdout.is_empty());
+    assert_eq!(strict.stdout, "");
     let lenient = run(&["replay", "--skip-bad", "--format", "json"], &file);
     assert_eq!(lenient.code, 0);
     let document: serde_json::Value = serde_json::from_str(&lenient.stdout).expect("JSON");

@@ -317,10 +317,7 @@ pub(super) fn yaml(text: &str, first_line: u32) -> Option<Tree> {
 
 /// Builds a map from the sequence key, value, key, value. Each item comes with its line number.
 fn map_from_alternating(items: &[(u32, Tree)]) -> Tree {
-    let fields = items.chunks_exact(2).map(|pair| {
-        let (line, key) = &pair[0];
-        let (_, value) = &pair[1];
-        TreeField::new(key.text(), *line, value.clone())
-    });
+    let (pairs, _) = items.as_chunks();
+    let fields = pairs.iter().map(|[(line, key), (_, value)]| TreeField::new(key.text(), *line, value.clone()));
     Tree::Map(fields.collect())
 }

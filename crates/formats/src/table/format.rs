@@ -94,9 +94,7 @@ pub(crate) fn read_comparable(file: &SourceFile, wanted: &[String], context: &mu
 
 fn read_cells(file: &SourceFile, wanted: &[String], context: &mut ImportContext) -> DataTable {
     match TableFormat::infer(&file.bytes) {
-        TableFormat::Csv => {
-            as_csv(file, context).map(|file| text::read_csv(&file, wanted, context)).unwrap_or_default()
-        }
+        TableFormat::Csv => as_csv(file, context).map_or_default(|file| text::read_csv(&file, wanted, context)),
         TableFormat::Json => text::read_json(file, wanted, context),
         #[cfg(feature = "parquet")]
         TableFormat::Parquet => parquet_table::read(&file.bytes, wanted).unwrap_or_else(|message| {

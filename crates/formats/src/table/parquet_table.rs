@@ -179,7 +179,7 @@ impl ChunkCells<'_> {
             for row in 0..rows {
                 let is_present = self.present_level == 0 || levels.get(row) == Some(&self.present_level);
                 let value = if is_present { present.next() } else { None };
-                self.table.push(self.column, value.map(&to_cell).unwrap_or_default())?;
+                self.table.push(self.column, value.map_or_default(&to_cell))?;
             }
         }
         Ok(())

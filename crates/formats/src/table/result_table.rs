@@ -267,7 +267,7 @@ fn time_of_fixed_job(plan: &ColumnPlan<'_>, columns: &[ResultColumn]) -> Option<
 /// Converts the numbers of all columns by the units in their titles, in their cells, or in a column of units.
 fn convert_to_standard_units(columns: &mut [ResultColumn]) {
     let unit_column = columns.iter().find(|column| column.hint == ColumnHint::Unit);
-    let row_units: Vec<Option<String>> = unit_column.map(|column| column.texts.clone()).unwrap_or_default();
+    let row_units: Vec<Option<String>> = unit_column.map_or_default(|column| column.texts.clone());
     let titles: Vec<String> = columns.iter().map(|column| column.title.clone()).collect();
     for column in columns.iter_mut().filter(|column| column.hint != ColumnHint::Unit) {
         column.convert_units(&titles, &row_units);

@@ -122,5 +122,5 @@ pub fn inner_extension(path: &str) -> String {
 /// Returns the extension of a file's name in lower case; empty if it has none.
 pub(crate) fn extension(path: &str) -> String {
     let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
-    name.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase()).unwrap_or_default()
+    name.rsplit_once('.').map_or_default(|(_, extension)| extension.to_ascii_lowercase())
 }

@@ -176,7 +176,7 @@ fn count_separators(line: &[u8], separator: u8) -> usize {
 /// Returns the separator that occurs most often in a line.
 pub(super) fn separator_of(line: &[u8]) -> u8 {
     // `max_by_key` returns the last of equal counts, which is the comma.
-    [b'\t', b';', b','].into_iter().max_by_key(|&separator| count_separators(line, separator)).unwrap_or(b',')
+    b"\t;,".iter().copied().max_by_key(|&separator| count_separators(line, separator)).unwrap_or(b',')
 }
 
 /// Reads columns of a CSV file. Reports rows with a wrong number of values and skips them.

@@ -111,7 +111,7 @@ fn to_csv(mut cells: Vec<PlacedText>) -> Result<Vec<u8>, String> {
         let mut texts = Vec::with_capacity(columns.len());
         for &column in &columns {
             let cell = cells.next_if(|cell| cell.row == row && cell.column == column);
-            texts.push(cell.map(|cell| cell.text).unwrap_or_default());
+            texts.push(cell.map_or_default(|cell| cell.text));
         }
         writer.write_record(texts).map_err(|error| error.to_string())?;
     }

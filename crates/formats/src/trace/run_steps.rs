@@ -202,7 +202,7 @@ impl Gatherer<'_> {
         let position = open
             .iter()
             .position(|claims| claims.iter().any(|claim| Some(claim.task) == step.task && claim.at == step.start));
-        position.map(|index| open.remove(index)).unwrap_or_default()
+        position.map_or_default(|index| open.remove(index))
     }
 
     /// Returns the id of a step that has ended: `s3.AGENT` for the agent's third step in a run without rounds, and

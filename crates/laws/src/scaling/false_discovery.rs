@@ -60,7 +60,7 @@ mod tests {
 
     #[test]
     fn benjamini_hochberg_leaves_empty_input_single_values_and_nan_unchanged() {
-        assert!(benjamini_hochberg(&[]).is_empty());
+        assert_eq!(benjamini_hochberg(&[]), [] as [f64; 0]);
         assert_eq!(benjamini_hochberg(&[0.3]), [0.3]);
         let with_nan = benjamini_hochberg(&[0.02, f64::NAN, 0.5]);
         assert_eq!((with_nan[0], with_nan[2]), (0.04, 0.5));

@@ -154,7 +154,7 @@ pub fn kruskal_wallis(groups: &[&[f64]]) -> Option<KruskalWallis> {
     for group in groups {
         let (group_ranks, others) = remaining.split_at(group.len());
         let size = group_ranks.len() as f64;
-        let above_mean_rank = group_ranks.iter().sum::<f64>() / size - 0.5 * (n + 1.0);
+        let above_mean_rank = group_ranks.iter().sum::<f64>() / size - f64::midpoint(n, 1.0);
         squares += size * above_mean_rank * above_mean_rank;
         remaining = others;
     }
@@ -190,7 +190,7 @@ impl Ranked {
         for tied in order.chunk_by(|&left, &right| values[left] == values[right]) {
             let size = tied.len() as f64;
             for &index in tied {
-                ranks[index] = smaller_values + 0.5 * (size + 1.0);
+                ranks[index] = smaller_values + f64::midpoint(size, 1.0);
             }
             smaller_values += size;
             ties += size * size * size - size;
@@ -286,7 +286,7 @@ mod tests {
     #[test]
     fn rank_statistics_cope_with_empty_constant_and_nan_samples() {
         let nan = f64::NAN;
-        assert!(ranks(&[]).is_empty());
+        assert_eq!(ranks(&[]), [] as [f64; 0]);
         assert!(ranks(&[1.0, nan]).iter().all(|rank| rank.is_nan()));
         assert_eq!(ranks(&[0.0, f64::INFINITY, -0.0, f64::NEG_INFINITY]), [2.5, 4.0, 2.5, 1.0]);
         assert_eq!((median(&[]), median(&[nan, 1.0]), median(&[7.0])), (None, None, Some(7.0)));
@@ -323,7 +323,7 @@ mod tests {
             let expected: Vec<f64> = values.iter().map(|value| {
                 let below = values.iter().filter(|other| *other < value).count();
                 let equal = values.iter().filter(|other| *other == value).count();
-                below as f64 + 0.5 * (equal as f64 + 1.0)
+                below as f64 + f64::midpoint(equal as f64, 1.0)
             }).collect();
             prop_assert_eq!(ranks(&values), expected);
         }

@@ -84,7 +84,7 @@ mod tests {
         let found = ranged(3, 0, 1, mean);
         assert_eq!(found[0], Ranged { estimate: 3.0, low: 3.0, high: 3.0 });
         assert!(found[1].estimate.is_nan() && found[1].low.is_nan());
-        assert!(ranged(0, 100, 1, |_| Vec::new()).is_empty());
+        assert_eq!(ranged(0, 100, 1, |_| Vec::new()), [] as [Ranged; 0]);
     }
 
     proptest! {

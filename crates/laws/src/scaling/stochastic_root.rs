@@ -293,9 +293,9 @@ mod tests {
         assert_eq!(both.len(), 2);
         assert!(both[0].low < 2.4 && 2.4 < both[0].high && both[0].before == Sign::Positive, "{both:?}");
         assert!(both[1].low < 7.7 && 7.7 < both[1].high && both[1].before == Sign::Negative, "{both:?}");
-        assert!(found(&range, 9, 0.0, |x| x + 1.0).0.is_empty());
+        assert_eq!(found(&range, 9, 0.0, |x| x + 1.0).0, [] as [Change; 0]);
         // The noise hides the sign everywhere.
-        assert!(found(&range, 9, 100.0, |x| x - 5.0).0.is_empty());
+        assert_eq!(found(&range, 9, 100.0, |x| x - 5.0).0, [] as [Change; 0]);
     }
 
     proptest! {

@@ -42,7 +42,7 @@ pub fn t_quantile(p: f64, df: f64) -> f64 {
     for _ in 0..MAX_NEWTON_STEPS {
         let x = df / (df + t * t);
         let y = t * t / (df + t * t);
-        let density = math::exp(0.5 * (df + 1.0) * precise_ln(x, y) - ln_beta) / df.sqrt();
+        let density = math::exp(f64::midpoint(df, 1.0) * precise_ln(x, y) - ln_beta) / df.sqrt();
         let tail_at_t = if t == 0.0 { 0.5 } else { 0.5 * betainc_given(df / 2.0, 0.5, x, y, ln_beta) };
         let step = (tail_at_t - target_tail) / density;
         t += step;

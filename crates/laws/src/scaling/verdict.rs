@@ -514,7 +514,7 @@ mod tests {
     fn superlinear_points_are_flagged() {
         let sizes = |throughputs: &[f64]| superlinear(&points(throughputs)).map(|point| point.n).collect::<Vec<f64>>();
         assert_eq!(sizes(&[10.0, 21.0, 29.0, 41.0]), [2.0, 4.0]);
-        assert!(sizes(&[10.0, 20.0, 30.0]).is_empty());
-        assert!(sizes(&[]).is_empty());
+        assert_eq!(sizes(&[10.0, 20.0, 30.0]), [] as [f64; 0]);
+        assert_eq!(sizes(&[]), [] as [f64; 0]);
     }
 }

@@ -126,7 +126,7 @@ fn blank_echo(part: &mut Value) {
 fn blank_found_tools(part: &mut Value) {
     let items = match part.get_mut("output") {
         Some(Value::Array(items)) => items.as_mut_slice(),
-        _ => part.get_mut("item").map(std::slice::from_mut).unwrap_or_default(),
+        _ => part.get_mut("item").map_or_default(std::slice::from_mut),
     };
     for item in
         items.iter_mut().filter(|item| item["type"] == "tool_search_output" || item["type"] == "additional_tools")

@@ -28,7 +28,7 @@ impl Prefixes {
 
         let mut hasher = DefaultHasher::new();
         hasher.write(model.as_bytes());
-        let hashes = text.chunks_exact(BLOCK_BYTES).map(|block| {
+        let hashes = text.as_chunks::<BLOCK_BYTES>().0.iter().map(|block| {
             hasher.write(block);
             hasher.finish()
         });

@@ -210,7 +210,7 @@ impl Log {
         let known_changes = &self.statuses[..known_count];
         let latest_status = |agent| {
             let last_change = known_changes.iter().rev().find(|change| change.agent == agent);
-            last_change.map(|change| change.status.clone()).unwrap_or_default()
+            last_change.map_or_default(|change| change.status.clone())
         };
         AgentId::all(self.agents()).map(latest_status).collect()
     }

@@ -238,7 +238,7 @@ impl LearnedPolicy {
     pub fn common_files(&self) -> usize {
         let written_bits = self.recorded_calls.iter().fold(0, |bits, recorded_call| bits | recorded_call.common_files);
         // The count is the position of the highest bit that any call has set.
-        (u16::BITS - written_bits.leading_zeros()) as usize
+        written_bits.bit_width() as usize
     }
 
     /// Keeps only the trajectories of one language model. Keeps all if none is known to come from that model.

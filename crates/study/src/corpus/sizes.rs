@@ -57,7 +57,7 @@ impl SizeCollector {
             && is_workflow(trace)
             && let Some(graph) = Workflow::of(trace, StepOrdering::Likely)
         {
-            let recording = trace.header.source.files.first().map(|(_, checksum)| checksum.clone()).unwrap_or_default();
+            let recording = trace.header.source.files.first().map_or_default(|(_, checksum)| checksum.clone());
             // One file of `brooks record` may hold runs at several sizes.
             let stated_size = trace.header.launch().size;
             self.recordings.entry((recording, stated_size)).or_default().push(Request {

@@ -193,7 +193,7 @@ pub fn compare_by(
         let long_runs = RequestPoint { file, settings, scenario: &team.scenario }.settle(&mut row, budget, None);
         by_size[team.size].push(ComparedTeam { row, sample, long_runs });
     }
-    Ok(rank_each_size(sizes, by_size, &refused, focus.map(Focus::time).unwrap_or_default()))
+    Ok(rank_each_size(sizes, by_size, &refused, focus.map_or_default(Focus::time)))
 }
 
 /// The figures and the runs of one team.

@@ -81,7 +81,7 @@ pub fn argument_values(text: &str) -> Result<Vec<String>, String> {
     if !is_range(text) {
         return Ok(commas::split_values(text).into_iter().map(|value| value.trim().to_owned()).collect());
     }
-    let step = missing_step(text).map(|step| format!(" by {step}")).unwrap_or_default();
+    let step = missing_step(text).map_or_default(|step| format!(" by {step}"));
     let range = Node::from(format!("{text}{step}").as_str());
     Ok(values(&range)?.iter().map(ToString::to_string).collect())
 }

@@ -84,7 +84,7 @@ fn refusal_under(file: &ScenarioFile, settings: &[(&str, &str)], pacing: &str) -
 /// Returns the alternatives that a scenario key accepts: the name of each, and an example of it in YAML.
 fn values(key: &str) -> Vec<(&'static str, String)> {
     let mut values: Vec<(&'static str, String)> = Vec::new();
-    for (name, value) in keys::expected_at(key).map(alternatives).unwrap_or_default() {
+    for (name, value) in keys::expected_at(key).map_or_default(alternatives) {
         if values.iter().all(|(known, _)| *known != name) {
             values.push((name, value));
         }

@@ -219,7 +219,7 @@ impl Resolver<'_> {
     }
 
     fn scenario_prices(&mut self, team: &TeamTemplate, workflow: Option<&ResolvedWorkflow>) -> ScenarioPrices {
-        let stated = self.root.key("prices").map(|node| self.prices(node, "prices")).unwrap_or_default();
+        let stated = self.root.key("prices").map_or_default(|node| self.prices(node, "prices"));
         let common_cache_seconds = team.common_cache_seconds();
         // The steps of a workflow are billed one by one.
         let applies_tiers = workflow.is_none();

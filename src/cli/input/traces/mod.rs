@@ -153,7 +153,7 @@ fn read_files(
         return Err(Failure::Usage(message.to_owned()));
     }
 
-    let disk = args.output.as_deref().map(Disk::with_output).unwrap_or_default();
+    let disk = args.output.as_deref().map_or_default(Disk::with_output);
     let options = import_options(console, args, &disk, needs)?;
     let inputs = read::discover(&disk, &args.traces, &options)?;
 

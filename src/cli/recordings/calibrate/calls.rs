@@ -29,7 +29,7 @@ pub(super) fn learn(
     let identifies_requests = !outcome.summary.tables.iter().any(|table| table.lacks_request_ids);
     let profile = log.learn(CallOptions { model: args.model.as_deref(), identifies_requests, wants_single_calls });
 
-    let load = profile.as_ref().map(|profile| profile.log).unwrap_or_default();
+    let load = profile.as_ref().map_or_default(|profile| profile.log);
     let is_per_request = load.calls_per_task.is_some();
     let mut hidden = [&NEEDLESS_NOTES[..], &[UNTIMED_CALLS]].concat();
     if !is_per_request {
@@ -71,7 +71,7 @@ pub(super) fn write(
 }
 
 fn refusal(args: &CalibrateArgs, why: &UnusableCalls) -> Failure {
-    let log = args.traces.traces.first().map(|path| path.display().to_string()).unwrap_or_default();
+    let log = args.traces.traces.first().map_or_default(|path| path.display().to_string());
     match why {
         UnusableCalls::NoDurations => missing_durations(&log).into(),
         UnusableCalls::AllFailed(_) => Failure::Usage(format!(

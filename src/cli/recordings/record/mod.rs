@@ -231,7 +231,7 @@ impl Recording<'_> {
         label.exit_code = *self.program_code;
         label.is_interrupted = child::is_interrupted();
 
-        let exchanges = receiver.map(ReplyReceiver::finish).unwrap_or_default();
+        let exchanges = receiver.map_or_default(ReplyReceiver::finish);
         let mut calls = match folder.read() {
             Ok(calls) => calls,
             Err(failure) => {
@@ -263,8 +263,8 @@ impl Recording<'_> {
         is_cut: bool,
     ) -> CommandResult {
         let Some(replies) = &mut self.replies else { return Ok(()) };
-        let totals = calls.map(RecordedProgram::totals).unwrap_or_default();
-        let places = calls.map(RecordedProgram::places).unwrap_or_default();
+        let totals = calls.map_or_default(RecordedProgram::totals);
+        let places = calls.map_or_default(RecordedProgram::places);
         let received = exchanges.iter().filter(|exchange| exchange.is_success()).count();
         let missing = (totals.calls - totals.failed).saturating_sub(received);
         if missing > 0 {

@@ -159,7 +159,7 @@ fn test_on_holdout(
     mut plan: ValidationPlan,
 ) -> Result<Outcome, Failure> {
     let seed = plan.seed;
-    let defaults = profile.map(Options::from_profile).unwrap_or_default();
+    let defaults = profile.map_or_default(Options::from_profile);
     let mut options = calibration_options(args, defaults)?;
     options.is_corrected = !args.no_correction;
     holdout.prepare(&mut cases, &mut plan, &mut options);

@@ -150,7 +150,7 @@ impl NewBaseline<'_> {
     /// Describes a baseline of one logged run, and warns if its tasks may not suffice for a check.
     fn describe_run(&self, run: &RunRecord) -> String {
         let unit = if run.has_ids() { "task" } else { "call" };
-        let workers = run.workers.map(|workers| format!(" on {}", plural(workers, "worker"))).unwrap_or_default();
+        let workers = run.workers.map_or_default(|workers| format!(" on {}", plural(workers, "worker")));
         let compared = compared_amounts([run].into_iter());
         let mut text = format!(
             "recorded {}: {} ({} failed){workers}, {}, {} kB\n\

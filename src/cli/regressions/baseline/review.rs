@@ -115,9 +115,9 @@ fn compare_with_baseline(result: &Pending) -> Result<Option<CheckResult>, Failur
         .unwrap_or(by_stored_runs);
 
     let grid = scenario.as_ref().and_then(|scenario| Grid::new(&scenario.file).ok());
-    let requests = grid.map(|grid| grid.requests_per_run()).unwrap_or_default();
+    let requests = grid.map_or_default(|grid| grid.requests_per_run());
     let sizes = old.points.iter().map(|point| point.agents);
-    let names = scenario.as_ref().map(|scenario| PointNames::new(&scenario.file, sizes)).unwrap_or_default();
+    let names = scenario.as_ref().map_or_default(|scenario| PointNames::new(&scenario.file, sizes));
     let back_to_back = scenario.as_ref().and_then(|scenario| scenario.back_to_back);
     let mut verdict = Verdict::default();
     verdict.set_curve(checked, steps);

@@ -48,7 +48,7 @@ impl ScenarioChange {
     /// Returns the end of a sentence on the change: its other possible cause, and the first few edits, if there are any.
     pub(super) fn edits_suffix(&self) -> String {
         let other_cause =
-            self.read_input.map(|input| format!(", or brooks now reads the {input} differently")).unwrap_or_default();
+            self.read_input.map_or_default(|input| format!(", or brooks now reads the {input} differently"));
         if self.edits.is_empty() { other_cause } else { format!("{other_cause}: {}", first_few(&self.edits)) }
     }
 

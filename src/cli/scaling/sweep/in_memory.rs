@@ -123,7 +123,7 @@ fn check_fits_summary(points: usize) -> Result<(), Failure> {
 /// Adds the rows of `chunk` to the totals. If there is a `focus`, the rows are first checked for overloaded teams, at
 /// which tasks arrive faster than they are finished. Kept rows need no focus here, as they are checked later.
 fn add_to_totals(totals: &mut SweepTotals, chunk: &SweepResult, focus: Option<&Focus>, args: &SweepArgs) {
-    let focus_with_overloads = focus.map(|focus| focus.with_overloads(chunk)).unwrap_or_default();
+    let focus_with_overloads = focus.map_or_default(|focus| focus.with_overloads(chunk));
     for row in &chunk.rows {
         totals.add(row, &focus_with_overloads, args);
     }

@@ -26,7 +26,7 @@ pub(crate) struct RecordedRequest<'a> {
 
 impl RecordedRequest<'_> {
     fn id_in_brackets(self) -> String {
-        self.id.map(|id| format!(" ({})", one_line(id))).unwrap_or_default()
+        self.id.map_or_default(|id| format!(" ({})", one_line(id)))
     }
 }
 
@@ -35,7 +35,7 @@ pub(crate) fn recorded_figures(workflow: &ResolvedWorkflow) -> Vec<(String, Stri
     let runs = workflow.recording().into_iter().flat_map(|runs| runs.all());
     let requests: Vec<_> = runs.map(|run| RecordedRequest { id: None, run }).collect();
     let application = Application::new(&requests, &|index, call| workflow.recorded_cost(requests[index].run, call));
-    application.map(|application| application.figures()).unwrap_or_default()
+    application.map_or_default(|application| application.figures())
 }
 
 pub(crate) struct Application<'a> {

@@ -55,7 +55,7 @@ impl CallReport<'_> {
             _ => format!("{} fail", number::percent_of(profile.error_rate())),
         };
         let mean = number::seconds(profile.mean_seconds);
-        let model = profile.model.as_deref().map(|model| format!(" of {}", one_line(model))).unwrap_or_default();
+        let model = profile.model.as_deref().map_or_default(|model| format!(" of {}", one_line(model)));
         let calls = plural(number::count(profile.calls as u64), "call");
 
         if profile.log.calls_per_task.is_some() && profile.pool.is_some() {
@@ -163,7 +163,7 @@ impl CallReport<'_> {
     fn sweep_command(&self) -> String {
         let tasks = (self.profile.attempts - self.profile.failed_attempts).min(MOST_SUGGESTED_TASKS);
         let serial_share = self.profile.pool.map(|pool| pool.serial_share).filter(|share| *share > 0.0);
-        let serial = serial_share.map(|share| format!(" --serial {:.1}%", 100.0 * share)).unwrap_or_default();
+        let serial = serial_share.map_or_default(|share| format!(" --serial {:.1}%", 100.0 * share));
         format!("brooks sweep --tasks {tasks}{serial} {}", self.profile_flag())
     }
 

@@ -30,8 +30,7 @@ impl LoopReport<'_> {
             ];
         }
 
-        let model =
-            self.calibration.model().map(|model| format!(", mainly of {}", one_line(model))).unwrap_or_default();
+        let model = self.calibration.model().map_or_default(|model| format!(", mainly of {}", one_line(model)));
         let subject = if self.calibration.is_pooled() { "before pooling, the profile" } else { "the profile" };
         vec![
             format!("Wrote {file} from {logs}{model}. One log counts as one task."),

@@ -420,7 +420,7 @@ fn is_without_calls(trace: &Trace) -> bool {
 fn workflow_source(trace: &Trace) -> SweepSource {
     let runs = RecordedRuns::new("run", Arc::from([trace.clone()]));
     let file = runs.and_then(|runs| ScenarioFile::of_workflow("run", &Arc::new(runs), &no_files()).ok());
-    file.as_ref().map(SweepSource::new).unwrap_or_default()
+    file.as_ref().map_or_default(SweepSource::new)
 }
 
 /// Returns the error of the replayed length in percent, or zero if it is unknown.

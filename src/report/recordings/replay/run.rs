@@ -245,7 +245,7 @@ impl ReplayedRun {
             Some(other) => format!("the recording marks it as failed ({})", one_line(other)),
             None => "the recording marks it as failed".to_owned(),
         };
-        let state = self.picture.witness.as_ref().map(|state| format!(" At the end: {state}.")).unwrap_or_default();
+        let state = self.picture.witness.as_ref().map_or_default(|state| format!(" At the end: {state}."));
         Some(format!("This run did not finish: {reason}.{state}"))
     }
 

@@ -125,7 +125,7 @@ impl ReplayScreen<'_> {
 
     fn answer(&self) -> Vec<String> {
         let time = self.total_time();
-        let cost = self.cost.amount.as_ref().map(|amount| format!(" and cost {amount}")).unwrap_or_default();
+        let cost = self.cost.amount.as_ref().map_or_default(|amount| format!(" and cost {amount}"));
 
         if let Some(pool) = self.pool {
             return [&[format!("{} took {time}{cost}.", pool.job)], &pool.remarks[..]].concat();

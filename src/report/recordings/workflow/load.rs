@@ -65,7 +65,7 @@ fn request_row(answer: &WorkflowSweep, row: &WorkflowRow, point: &PointResult) -
         is_cost_lower_bound: answer.bill.is_lower_bound,
         rate: row.rate.filter(|rate| rate.is_finite()),
         load: tightest.and_then(|_| Load::on_tightest(&row.demands)),
-        resource: tightest.map(|demand| name_resource(row, demand)).unwrap_or_default(),
+        resource: tightest.map_or_default(|demand| name_resource(row, demand)),
         resource_kind: tightest.map(|demand| bottleneck_name(&demand.bottleneck)),
         is_overloaded: row.is_overloaded(),
         sheds_load: row.fails_too_often(),
@@ -213,7 +213,7 @@ pub(super) fn short_axis_path(path: &str) -> &str {
 
 /// Names the diagnosed row, if there is one.
 pub(super) fn diagnosed_point(answer: &WorkflowSweep) -> String {
-    answer.focus_row().map(|row| name_point(answer, row)).unwrap_or_default()
+    answer.focus_row().map_or_default(|row| name_point(answer, row))
 }
 
 /// Names a row by what varies: ` at a concurrency of 8 with KEY = VALUE`. Empty if it is the only row.

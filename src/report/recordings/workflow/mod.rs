@@ -354,7 +354,7 @@ impl WorkflowReport {
         }
         if !steps::replaces_points_table(&self.answer) {
             let title = if self.answer.pool().is_some() { "Time of the job" } else { CHART_TITLE };
-            document.main_figure(title, &self.panel_chart(sweep).map(|chart| chart.to_html()).unwrap_or_default());
+            document.main_figure(title, &self.panel_chart(sweep).map_or_default(|chart| chart.to_html()));
         }
 
         document.figure("What takes the time", &self.causes_picture().unwrap_or_default());

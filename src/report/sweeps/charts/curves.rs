@@ -199,7 +199,7 @@ impl<'a> DrawnCurves<'a> {
 
     /// Returns the law of a curve, its limit, and Gunther's lines.
     pub(super) fn guides(&self, curve: &ShownCurve) -> Vec<ChartLine> {
-        self.verdict(curve).map(|verdict| guides::of_curve(&finding_words(self.summary), verdict)).unwrap_or_default()
+        self.verdict(curve).map_or_default(|verdict| guides::of_curve(&finding_words(self.summary), verdict))
     }
 
     /// Returns the line of Gunther's law that the screen quotes for a curve.
@@ -238,7 +238,7 @@ impl<'a> DrawnCurves<'a> {
     }
 
     pub(super) fn measured_teams(&self, curve: &ShownCurve) -> Vec<MeasuredTeam> {
-        self.measured.map(|measured| measured.on_curve_of(row_of(curve))).unwrap_or_default()
+        self.measured.map_or_default(|measured| measured.on_curve_of(row_of(curve)))
     }
 
     /// Returns the measured speedups of a curve as crosses, if it has any. Among several curves, they have its colour.

@@ -45,7 +45,7 @@ pub(crate) fn first_line(answer: &SeriesAnswer, curve: &SeriesSweep) -> String {
 }
 
 fn at(curve: &SeriesSweep, size: u32) -> String {
-    curve.row(size).map(|row| time_and_cost(row, true)).unwrap_or_default()
+    curve.row(size).map_or_default(|row| time_and_cost(row, true))
 }
 
 /// Returns `finishes within 45.0 s and costs at most $0.10`.
@@ -91,7 +91,7 @@ fn two_sizes(sweep: &SeriesSweep) -> String {
 fn advice(sweep: &SeriesSweep, size: u32) -> String {
     let Some(advised) = sweep.row(size) else { return String::new() };
     let smallest = sweep.series.smallest().size;
-    let cost = advised.figures.cost.map(|cost| format!(" for {}", number::money(cost))).unwrap_or_default();
+    let cost = advised.figures.cost.map_or_default(|cost| format!(" for {}", number::money(cost)));
     let gain = match sweep.speedup(advised) {
         Some(speedup) if size > smallest => {
             let baseline = if smallest == 1 { "one".to_owned() } else { number::count(smallest.into()) };

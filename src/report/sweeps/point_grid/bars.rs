@@ -39,7 +39,7 @@ impl CurveBars {
 
         let highest_bound = bars.clone().flatten().filter_map(|bar| bar.bound).fold(highest, f64::max);
         let scale = highest_bound.min(HEADROOM * highest);
-        Some(bars.map(|bar| bar.map(|bar| bar.draw(scale, width)).unwrap_or_default()).collect())
+        Some(bars.map(|bar| bar.map_or_default(|bar| bar.draw(scale, width))).collect())
     }
 }
 

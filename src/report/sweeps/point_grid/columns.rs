@@ -54,7 +54,7 @@ pub(crate) enum SpareColumn {
 pub(crate) fn on_time_column(standings: &[LimitStanding]) -> Option<GridColumn> {
     let shares = standings.iter().map(|standing| standing.on_time);
     let is_telling = shares.clone().flatten().any(|share| share > 0.0 && share < 1.0);
-    let cells = shares.map(|share| share.map(|share| Cell::shown(Some(share), number::percent_of)).unwrap_or_default());
+    let cells = shares.map(|share| share.map_or_default(|share| Cell::shown(Some(share), number::percent_of)));
     is_telling.then(|| GridColumn::new("on_time", "on time", ColumnRole::Kept, cells.collect()))
 }
 

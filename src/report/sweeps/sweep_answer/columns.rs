@@ -98,7 +98,7 @@ fn likely_range_column(view: &SweepView<'_>) -> Option<GridColumn> {
         return None;
     }
     let texts = ranges.iter().map(|range| range.map(|(low, high)| between(low, high, number::seconds)));
-    let cells = texts.map(|text| text.map(Cell::text).unwrap_or_default()).collect();
+    let cells = texts.map(|text| text.map_or_default(Cell::text)).collect();
     Some(GridColumn::new("range", "likely range", SingleAxis, cells))
 }
 

@@ -189,7 +189,7 @@ pub(super) fn advice_by_work_rate(view: &SweepView<'_>, advised: usize) -> Strin
         let rate = factor.map(|factor| format!(": {factor:.1} times as much work per hour as {baseline}"));
         return format!("Use {team}{}.", rate.unwrap_or_default());
     }
-    let rate = factor.map(|factor| format!(": {factor:.1} times as much as {baseline}")).unwrap_or_default();
+    let rate = factor.map_or_default(|factor| format!(": {factor:.1} times as much as {baseline}"));
 
     let is_largest = view.findings.summary.largest_team == Some(row.agents);
     let limit = if is_largest { " It is the largest team tried." } else { "" };
@@ -322,7 +322,7 @@ fn cost_of_each_size(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
 fn for_searched_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Option<Vec<String>> {
     let search = &view.findings.search;
     let first_row = *rows.first()?;
-    let beyond_log = choice.map(|choice| beyond_log::lines(view, choice.team)).unwrap_or_default();
+    let beyond_log = choice.map_or_default(|choice| beyond_log::lines(view, choice.team));
     if let Some(open) = search.open_at(first_row) {
         let mut lines = searched::trade_off_words(view, open).lines();
         if let Some(rival) = searched::only_rival(view, open) {
@@ -520,7 +520,7 @@ fn explain_no_advice(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
 
     let team = view.team_in_words(best);
     let completed = number::percent(completed_share(best));
-    let figures = view.advice.outcomes[best].as_ref().map(|team| view.figures(team)).unwrap_or_default();
+    let figures = view.advice.outcomes[best].as_ref().map_or_default(|team| view.figures(team));
     let line = format!("{team}: only {completed} of the runs complete, in about {figures}.");
     if rows.len() == 1 {
         return vec![line];

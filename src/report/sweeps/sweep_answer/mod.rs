@@ -423,7 +423,7 @@ impl<'a> SweepAnswer<'a> {
     pub fn table(&self) -> Table {
         match self.point_table(false) {
             Some(points) => points.to_table(),
-            None => self.grid_of_advice().map(|grid| grid.table).unwrap_or_default(),
+            None => self.grid_of_advice().map_or_default(|grid| grid.table),
         }
     }
 

@@ -106,7 +106,7 @@ pub(super) fn cost_with_conditions(view: &SweepView<'_>, row: usize, cost: f64) 
     let axis = view.sweep.axes.iter().position(|axis| axis == "prices.model");
     let alias = axis.map(|axis| view.sweep.rows[row].axes[axis].as_str()).filter(|model| PriceFile::is_alias(model));
     let model = alias.and_then(|alias| view.findings.focus.source.scenario()?.built_ins().prices().find(alias));
-    let full_name = model.map(|model| format!(" ({})", model.name)).unwrap_or_default();
+    let full_name = model.map_or_default(|model| format!(" ({})", model.name));
     format!("{} {}{full_name}", number::money(cost), conditions_of(view, &[row]))
 }
 

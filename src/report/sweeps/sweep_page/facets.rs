@@ -101,6 +101,6 @@ mod tests {
         sweep.rows[0].axes[2] = "words".to_owned();
         assert_eq!((Layout::of(&sweep).along, Layout::of(&sweep).facets.len()), (None, 3));
         sweep.rows.clear();
-        assert!(Layout::of(&sweep).facets.is_empty());
+        assert_eq!(Layout::of(&sweep).facets, [] as [Vec<usize>; 0]);
     }
 }

@@ -222,7 +222,7 @@ pub fn pictures(sweep: &SweepResult) -> String {
     let answer = SweepAnswer::without_diagnosis(sweep);
     let mut page = Document::from_markup(shares::patterns());
     if answer.overview().is_some() {
-        page.markup(answer.figure().map(|figure| format!("<figure>{figure}</figure>")).unwrap_or_default());
+        page.markup(answer.figure().map_or_default(|figure| format!("<figure>{figure}</figure>")));
     } else {
         page.append(answer.detail_pictures());
     }

@@ -206,7 +206,7 @@ fn leader_advice(summary: &SweepSummary, part: &WorkSummary) -> Option<String> {
     // If only the size is a choice, there is no kind of team that could be called best.
     let is_only_size = has_one_kind && summary.architectures.len() <= 1 && leader.kinds[0].settings.is_empty();
     if is_only_size && leader.wins == best.conditions {
-        let trend = size_trend(best).map(|trend| format!(": {trend}")).unwrap_or_default();
+        let trend = size_trend(best).map_or_default(|trend| format!(": {trend}"));
         return Some(format!("{opening} {team}{trend}."));
     }
 

@@ -74,7 +74,7 @@ pub(crate) fn whole_screen(title: &str, summary: &SweepSummary, closing_line: St
     screen.warnings.extend(explanations::overload_line(summary));
     screen.closing.push(closing_line);
     if detail.is_page() {
-        screen.picture = law_panel_chart(summary, None).map(|chart| chart.to_html()).unwrap_or_default();
+        screen.picture = law_panel_chart(summary, None).map_or_default(|chart| chart.to_html());
     }
     screen
 }

@@ -359,6 +359,6 @@ fn rounded(value: f64) -> f64 {
 
 /// Returns the findings of one team's diagnosis for programs, for a command that has no rows.
 pub(crate) fn of_team_json(diagnosis: Option<&Diagnosis>) -> Value {
-    let findings = diagnosis.map(|diagnosis| of_diagnosis(diagnosis, &[])).unwrap_or_default();
+    let findings = diagnosis.map_or_default(|diagnosis| of_diagnosis(diagnosis, &[]));
     findings.iter().map(|finding| to_json(finding, &causes::text(finding, "", &causes::name))).collect()
 }

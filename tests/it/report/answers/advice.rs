@@ -60,7 +60,6 @@ fn advice_breaks_tie_for_smaller_team_without_claiming_cheapest() {
 }
 
 #[test]
-#[expect(clippy::float_cmp, reason = "tokens are whole numbers")]
 fn candidates_without_prices_cost_their_input_plus_output_tokens() {
     let file = parse("workload: { tasks: [{ id: a }] }");
     let sweep = Sweep::new(&file, 2).run(&|_| ()).expect("a valid sweep");

@@ -123,7 +123,7 @@ fn workflow_has_its_own_columns_and_advice() {
 fn point_without_a_rival_is_not_marked_as_advised() {
     let data = data(&page("sweep map-reduce -n 2 --axis workload.items=2,3,4 -r 2"));
     assert_eq!(items(&data["x"]["values"]).len(), 3);
-    assert!(items(&data["conditions"][0]["advised"]).is_empty());
+    assert_eq!(items(&data["conditions"][0]["advised"]).len(), 0);
 }
 
 #[test]

@@ -1,7 +1,5 @@
 //! Mechanisms together, in small worlds whose figures follow by hand.
 
-#![expect(clippy::float_cmp, reason = "times are whole seconds")]
-
 mod causes;
 mod coding;
 mod limits;

@@ -1,7 +1,5 @@
 //! Logs of coding agents: Claude Code and Codex, made for the tests and, where `BROOKS_DATA` points to them, recorded.
 
-#![expect(clippy::float_cmp, reason = "the times and counts are small whole numbers and halves")]
-
 mod fixtures;
 
 pub(crate) use fixtures::{claude_session, codex_threads};
@@ -63,7 +61,7 @@ fn reads_claude_code_session_with_subagent() {
     // Ten tokens, two hundred from the cache, thirty into it; and nothing twice.
     assert_eq!((summary.llm_calls, summary.input_tokens), (7, 7 * 240));
     assert_eq!((summary.agents, summary.tool_calls, summary.files_written), (2, 4, 1));
-    assert!(check::overlapping_calls(&trace).is_empty());
+    assert_eq!(check::overlapping_calls(&trace), [] as [(&str, usize); 0]);
     let agents: Vec<&str> = trace.header.agents.iter().map(|agent| agent.name.as_str()).collect();
     assert_eq!(agents, ["main", "a1b2c3"]);
     assert_eq!(trace.header.agents[1].spawned_by.as_deref(), Some("t_task"));
@@ -125,7 +123,7 @@ fn reads_codex_thread_with_child_thread() {
     assert_eq!((summary.llm_calls, summary.agents, summary.tool_calls), (6, 2, 3));
     assert_eq!(summary.input_tokens, 1000 + 1100 + 1200 + 1300 + 500 + 1150);
     assert_eq!((summary.files_written, summary.max_concurrent_llm_calls), (2, 2));
-    assert!(check::overlapping_calls(&trace).is_empty());
+    assert_eq!(check::overlapping_calls(&trace), [] as [(&str, usize); 0]);
     assert_eq!(trace.header.trace, "th-1");
     assert_eq!(trace.header.agents[1].spawned_by.as_deref(), Some("c_spawn"));
 

@@ -141,7 +141,7 @@ fn reads_recorded_inspect_log() {
     assert!(reading.problems.is_empty() && reading.notes.is_empty(), "{:?}", reading.notes);
     assert_eq!(trace.header.outcome.as_ref().and_then(|outcome| outcome.score), Some(0.6875));
     assert_eq!((trace.header.agents.len(), trace.header.tasks.len()), (16, 16));
-    assert!(overlapping_calls(trace).is_empty());
+    assert_eq!(overlapping_calls(trace), [] as [(&str, usize); 0]);
     let verified = trace.steps.iter().filter(|step| step.class == Some(Class::Verify)).count();
     assert_eq!(verified, 16, "half of the calls are the scorer's");
 }

@@ -95,7 +95,7 @@ fn calls() -> Vec<Call> {
 fn csv(calls: &[Call]) -> String {
     let mut text = HEADER.to_owned();
     for Call { request, id, role, start, seconds, input, output, error } in calls {
-        let seconds = seconds.map(|seconds| format!("{seconds:.3}")).unwrap_or_default();
+        let seconds = seconds.map_or_default(|seconds| format!("{seconds:.3}"));
         writeln!(text, "r{request},{id},{role},gpt-4.1,{start:.3},{seconds},{input},{output},{error}").expect("text");
     }
     text

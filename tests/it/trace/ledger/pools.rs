@@ -54,7 +54,7 @@ fn threads_without_items_get_both_answers() {
 #[test]
 fn choosing_a_reading_settles_a_possible_pool() {
     let sweep = answer("sweep -n 8 --set workload.reading=independent", &without_roles(&calls()));
-    assert!(alarms(&sweep).is_empty());
+    assert_eq!(alarms(&sweep), [] as [&str; 0]);
     assert_near(&sweep["rows"][0]["makespan_s.mean"], mean_time(8), 0.05);
 }
 
@@ -64,12 +64,12 @@ fn chains_whose_prompts_grow_are_not_doubted() {
     for (index, call) in (0..).zip(&mut calls) {
         call.input = 1000 + 400 * (index % (WORKERS + 2));
     }
-    assert!(alarms(&answer("sweep -n 3,8", &without_roles(&calls))).is_empty());
+    assert_eq!(alarms(&answer("sweep -n 3,8", &without_roles(&calls))), [] as [&str; 0]);
 }
 
 #[test]
 fn a_fan_out_without_a_queue_is_not_doubted() {
     let mut calls = calls();
     calls.retain(|call| call.role == "planner" || ["-1", "-2", "-3"].iter().any(|end| call.id.ends_with(end)));
-    assert!(alarms(&answer("sweep -n 3,8", &without_roles(&calls))).is_empty());
+    assert_eq!(alarms(&answer("sweep -n 3,8", &without_roles(&calls))), [] as [&str; 0]);
 }

@@ -33,7 +33,7 @@ fn a_clean_log_has_a_ledger_but_no_line_and_no_warning() {
     let log = csv(&calls());
     let ledger = checked_ledger(&log, "", &calls());
     assert_eq!(ledger["stamps"]["moved_calls"], 0);
-    assert!(alarms(&answer("sweep", &log)).is_empty());
+    assert_eq!(alarms(&answer("sweep", &log)), [] as [&str; 0]);
     assert!(!run("replay", &log).done().contains("billed"));
 }
 
@@ -148,7 +148,7 @@ fn a_request_that_continues_in_another_file_gets_a_warning() {
         brooks("replay a.csv b.csv --format json").within(&folder).run().json()
     };
     assert_eq!(alarms(&replay(50)), ["split-requests"]);
-    assert!(alarms(&replay(54)).is_empty());
+    assert_eq!(alarms(&replay(54)), [] as [&str; 0]);
 }
 
 #[test]

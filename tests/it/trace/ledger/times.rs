@@ -50,7 +50,7 @@ fn logging_delays_add_no_slot() {
         call.start += f64::from(number * 7 % 26) / 1000.0;
     }
     let sweep = checked_sweep(&csv(&calls), 0.03);
-    assert!(alarms(&sweep).is_empty());
+    assert_eq!(alarms(&sweep), [] as [&str; 0]);
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn long_logging_delays_give_the_true_curve_with_a_range() {
 fn exact_ends_are_left_alone() {
     let sweep = checked_sweep(&stamped_at_ends(|_, end| end), 0.02);
     assert_eq!(sweep["ledger"]["stamps"]["moved_calls"], 0);
-    assert!(alarms(&sweep).is_empty());
+    assert_eq!(alarms(&sweep), [] as [&str; 0]);
 }
 
 #[test]

@@ -527,7 +527,7 @@ impl Sequencer<'_, '_> {
         }
 
         // The span may begin in the middle of a phase, which then counts as a whole.
-        let phase_start = last_tasks.range(..=span.start).next_back().map(|(&start, _)| start).unwrap_or_default();
+        let phase_start = last_tasks.range(..=span.start).next_back().map_or_default(|(&start, _)| start);
         last_tasks.range(phase_start..span.end.max(phase_start)).map(|(_, tasks)| tasks).collect()
     }
 

@@ -85,7 +85,7 @@ impl AttemptLog {
 }
 
 fn task_id(trace: &Trace, attempt: &TaskAttempt) -> String {
-    trace.steps[attempt.step].task.map(|task| trace.header.tasks[task.index()].id.clone()).unwrap_or_default()
+    trace.steps[attempt.step].task.map_or_default(|task| trace.header.tasks[task.index()].id.clone())
 }
 
 fn is_conflict(attempt: &TaskAttempt) -> bool {

@@ -220,7 +220,7 @@ fn add_messages(
 
         match kind {
             "user" if is_main && !is_tool_result(message) => {
-                let prompt = message.get("content").map(Value::to_string).unwrap_or_default();
+                let prompt = message.get("content").map_or_default(Value::to_string);
                 run.prompt(agent, end, &prompt);
             }
             // Tool results and the prompts of subagents do not come from a person, so they only advance the clock.

@@ -101,7 +101,7 @@ impl SessionReader {
     fn add_message(&mut self, entry: &Value, message: &Value, now: Time) {
         match text(message, "role") {
             Some("user") => {
-                let prompt = message.get("content").map(Value::to_string).unwrap_or_default();
+                let prompt = message.get("content").map_or_default(Value::to_string);
                 self.run.prompt(self.agent, now, &prompt);
             }
             Some("assistant") => self.add_answer(entry, message, now),

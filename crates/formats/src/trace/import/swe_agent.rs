@@ -116,7 +116,7 @@ fn add_answers(run: &mut ChatRun, messages: &[Value]) -> bool {
         let model = text(message, "extra.response.model");
         let reported = at(message, "extra.response.usage");
         let (usage, billing) =
-            reported.map(|counts| usage::response_usage(counts, model.unwrap_or_default())).unwrap_or_default();
+            reported.map_or_default(|counts| usage::response_usage(counts, model.unwrap_or_default()));
         let end = now.or(run.until(agent)).unwrap_or(Time::ZERO);
         run.call(
             agent,

@@ -153,7 +153,7 @@ impl Fields {
 
     /// Takes an object with all its keys; a missing object is empty.
     pub(super) fn map(&mut self, key: &str, position: &mut ObjectPosition<'_>) -> Map<String, Value> {
-        self.object(key, position).map(|fields| fields.map).unwrap_or_default()
+        self.object(key, position).map_or_default(|fields| fields.map)
     }
 
     /// Takes one of a closed set of words.

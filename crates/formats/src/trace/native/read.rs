@@ -374,7 +374,7 @@ fn read_header(mut fields: Fields, position: &mut ObjectPosition<'_>) -> Header 
         ..Header::default()
     };
 
-    header.source = fields.object("source", position).map(|fields| read_source(fields, position)).unwrap_or_default();
+    header.source = fields.object("source", position).map_or_default(|fields| read_source(fields, position));
     if let Some(mut clock) = fields.object("clock", position) {
         header.origin = clock.text("origin", position).unwrap_or_default();
         if let Some(unit) = clock.text("unit", position).filter(|unit| unit != "us") {

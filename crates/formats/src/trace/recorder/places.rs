@@ -35,7 +35,7 @@ pub(super) fn places(calls: &[Call], placements: &[Placement]) -> Vec<CallPlace>
     let place = |(call, placement): (&Call, &Placement)| CallPlace {
         start: call.start,
         duration_s: call.duration_s,
-        step: call.step.as_ref().map(|step| step.name.clone()).unwrap_or_default(),
+        step: call.step.as_ref().map_or_default(|step| step.name.clone()),
         task: order.partition_point(|launch| *launch < launches[&placement.task]),
     };
     calls.iter().zip(placements).map(place).collect()

@@ -99,7 +99,7 @@ impl RequestRecord {
             input: trace.header.input_hash().map(|hash| format!("{hash:016x}")),
             failed: trace.header.outcome.as_ref().is_some_and(|outcome| outcome.success == Some(false)),
             time_us: run.as_ref().map_or(0, |run| run.end.as_us()),
-            spans: run.map(|run| top_level_spans(trace, &run)).unwrap_or_default(),
+            spans: run.map_or_default(|run| top_level_spans(trace, &run)),
         }
     }
 

@@ -103,5 +103,5 @@ fn watch(setup: &Setup, board: Option<Board>, program: u32, flags: &Flags) -> Fi
     }
 
     let queued = proc::is_complete().then(|| queueing.total(&mut threads, &setup.clock));
-    Findings { queued, ..jumper.map(Jumper::into_findings).unwrap_or_default() }
+    Findings { queued, ..jumper.map_or_default(Jumper::into_findings) }
 }

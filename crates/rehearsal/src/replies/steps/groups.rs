@@ -87,7 +87,7 @@ impl Groups {
             let ranks = steps.iter().enumerate().map(rank);
             let nearest = ranks.min_by_key(|&(distance, _, _, step)| (distance, differences(step).len(), step));
             let nearest = nearest.map(|(_, _, _, step)| step);
-            return Err((nearest, nearest.map(differences).unwrap_or_default()));
+            return Err((nearest, nearest.map_or_default(differences)));
         };
 
         let group = self.all.len();

@@ -27,12 +27,11 @@ pub struct ScriptBuilder {
 impl ScriptBuilder {
     /// Starts a graph. `spare` only lends its memory.
     pub fn new(models: Arc<[String]>, spare: Option<TaskGraph>) -> ScriptBuilder {
-        let (tasks, names, script) =
-            spare.map(|graph| (graph.tasks, graph.artifacts, graph.script)).unwrap_or_default();
+        let (tasks, names, script) = spare.map_or_default(|graph| (graph.tasks, graph.artifacts, graph.script));
         let tasks = Arc::into_inner(tasks).unwrap_or_default();
         let artifacts = Arc::into_inner(names).unwrap_or_default();
 
-        let Script { steps, mut requests, mut controls, .. } = script.map(|script| *script).unwrap_or_default();
+        let Script { steps, mut requests, mut controls, .. } = script.map_or_default(|script| *script);
         let mut steps = Arc::into_inner(steps).unwrap_or_default();
         steps.clear();
         requests.clear();

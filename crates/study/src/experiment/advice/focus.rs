@@ -108,7 +108,7 @@ pub(crate) struct Correction {
 impl Focus {
     #[doc(hidden)]
     pub fn new(file: &ScenarioFile, learned: Option<&Learned>) -> Focus {
-        let corrections = learned.map(learn_corrections).unwrap_or_default();
+        let corrections = learned.map_or_default(learn_corrections);
         let has_arrivals = is_stream(file);
         Focus {
             subject: Subject::of(file),

@@ -276,7 +276,7 @@ impl<'a> Alignment<'a> {
         let fates_by_value = fates(&distinct(&recorded_values), &distinct(&present_values), &equal_points);
 
         let swept = self.file.axes().iter().find(|axis| axis.path == path);
-        let values = swept.map(|axis| axis.values.clone()).unwrap_or_default();
+        let values = swept.map_or_default(|axis| axis.values.clone());
         let mut axis =
             MatchedAxis { path, recorded: recorded_index, values, fates: fates_by_value, lacks_recorded_value: false };
 

@@ -34,7 +34,7 @@ pub(crate) fn restore(stored: &RecordedBaseline, file: &ScenarioFile) -> Option<
     if file.workflow().is_none() {
         return open(document_of_tasks(&tree, stored, file)?);
     }
-    let roles = file.root().get("workload.workflow").map(roles_in).unwrap_or_default();
+    let roles = file.root().get("workload.workflow").map_or_default(roles_in);
     let places = if tree.has_label_outside(&roles) { roles.len().min(MOST_PLACES) } else { 0 };
     (0..=places).find_map(|place| open(tree.to_node(&roles, place)))
 }

@@ -80,7 +80,7 @@ impl SweepSource {
     /// Returns the source under the profiles and prices that its stored rows used.
     pub fn with_built_ins(&self, built_ins: &BuiltIns) -> SweepSource {
         let file = self.scenario().and_then(|file| file.clone().with_built_ins(built_ins).ok());
-        file.as_ref().map(SweepSource::new).unwrap_or_default()
+        file.as_ref().map_or_default(SweepSource::new)
     }
 
     /// Returns true if the scenario is available.
@@ -133,7 +133,7 @@ impl Serialize for SweepSource {
 impl<'de> Deserialize<'de> for SweepSource {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<SweepSource, D::Error> {
         let file = Option::<StoredSource>::deserialize(deserializer)?.and_then(|stored| stored.open());
-        Ok(file.as_ref().map(SweepSource::new).unwrap_or_default())
+        Ok(file.as_ref().map_or_default(SweepSource::new))
     }
 }
 

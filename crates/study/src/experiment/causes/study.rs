@@ -223,7 +223,7 @@ impl<'a> CauseStudy<'a> {
 
         let causes = Cause::active(&team);
         let mut unchanged_runs = team.run(0..1, &samplers);
-        let roles = subject.file.workflow().map(ResolvedWorkflow::named_steps).unwrap_or_default();
+        let roles = subject.file.workflow().map_or_default(ResolvedWorkflow::named_steps);
         let variants = 2 * causes.len() as u64 + CONFIRMING_FACTOR * roles.len() as u64 + FURTHER_VARIANTS;
         let planned_runs = subject.affordable_runs_like(&unchanged_runs, variants)?;
         unchanged_runs.extend(team.run(1..planned_runs, &samplers));

@@ -40,7 +40,7 @@ pub(super) fn simulate(file: &ScenarioFile, axes: &[String], labels: &[&[String]
     }
 
     let result = Sweep::new(file, runs).with_ties().of_points(valid).run(&|_| ());
-    result.map(|added| added.rows).unwrap_or_default()
+    result.map_or_default(|added| added.rows)
 }
 
 /// Returns the value on each axis, or `None` if the scenario refuses the point, as it does a lead without a worker.

@@ -83,6 +83,6 @@ mod tests {
 
         // Two equal teams both stay.
         assert_eq!(front(&[&fast, &fast.clone()]), [true, true]);
-        assert!(front(&[]).is_empty());
+        assert_eq!(front(&[]), [] as [bool; 0]);
     }
 }

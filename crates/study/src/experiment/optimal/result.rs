@@ -201,7 +201,7 @@ impl OptimalResult {
 
     /// Returns the time by which the teams are judged.
     pub fn time(&self) -> TimeMetric {
-        self.teams.first().map(|team| team.runs.time).unwrap_or_default()
+        self.teams.first().map_or_default(|team| team.runs.time)
     }
 
     /// Returns the deadline if it limits the response time of each task, and not the time of a run.

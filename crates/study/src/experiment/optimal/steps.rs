@@ -127,6 +127,6 @@ mod tests {
         // Forty seconds for 20 cents are worth it at a cent per second, but not at a tenth of a cent.
         let pays = |worth| steps_between(&sizes[..2], Pays::Worth(worth))[0].pays;
         assert!(pays(0.01) && !pays(0.001));
-        assert!(steps_between(&sizes[..1], Pays::Share(0.02)).is_empty());
+        assert_eq!(steps_between(&sizes[..1], Pays::Share(0.02)), [] as [SizeStep; 0]);
     }
 }

@@ -245,9 +245,7 @@ impl<'a> Estimator<'a> {
 
         let sample = |fit, weights: &[f64], extrapolation| TeamSample {
             fit,
-            unsolved: log
-                .map(|log| log.unsolved(weights, most_votes, question.correlation, extrapolation))
-                .unwrap_or_default(),
+            unsolved: log.map_or_default(|log| log.unsolved(weights, most_votes, question.correlation, extrapolation)),
             mixture: tallies.as_ref().map(|tallies| tallies.fit(weights)),
             knows_spread,
             extrapolation,

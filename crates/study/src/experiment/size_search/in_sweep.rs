@@ -134,7 +134,7 @@ impl SearchedSweep {
             }
             let file = focus.source.scenario().and_then(|file| file.with_auto_sizes().ok());
             grid = file.as_ref().map_or_else(|| found.iter().map(|row| row.agents).collect(), ScenarioFile::size_grid);
-            focus.source = file.as_ref().map(SweepSource::new).unwrap_or_default();
+            focus.source = file.as_ref().map_or_default(SweepSource::new);
         }
 
         focus.searched_sizes = found.iter().map(|row| row.agents).filter(|size| !grid.contains(size)).collect();

@@ -252,7 +252,7 @@ fn breakdowns(store: &PointStore, curves: &[Vec<usize>]) -> Vec<ConditionBreakdo
 /// Returns the first curve that has one level on an axis.
 fn curves_at(store: &PointStore, curves: &[Vec<usize>], axis: usize, level: usize) -> CurvesAtValue {
     let first_match = curves.iter().find(|curve| store.level(curve[0], axis) == level);
-    let first_curve: &[usize] = first_match.map(Vec::as_slice).unwrap_or_default();
+    let first_curve: &[usize] = first_match.map_or_default(Vec::as_slice);
     let teams = by_size(store, first_curve).into_iter().map(|size| &store.points[size[0]]);
     let speedups = teams.filter_map(|team| Some((f64::from(team.agents), team.speedup?.estimate))).collect();
 

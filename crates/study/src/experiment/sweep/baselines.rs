@@ -165,7 +165,7 @@ impl<'a> BlockBaselines<'a> {
                 available.insert(key, None);
                 continue;
             };
-            let earlier_runs = known.flatten().map(|runs| runs.reference.clone()).unwrap_or_default();
+            let earlier_runs = known.flatten().map_or_default(|runs| runs.reference.clone());
             missing_keys.push(key);
             missing_jobs.push(PointJob::new(scenario, PointAccumulator::for_baseline(earlier_runs), need.replications));
         }

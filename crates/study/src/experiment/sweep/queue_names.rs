@@ -28,7 +28,7 @@ impl QueueNames {
         let names_by_scenario: Vec<Vec<String>> = if sweep.points() <= MAX_PREBUILT_POINTS {
             let numbers: Vec<usize> = (0..sweep.points()).collect();
             runner::map(&numbers, |&number| {
-                sweep.make(&sweep.point(number)).map(|scenario| resource_names(&scenario)).unwrap_or_default()
+                sweep.make(&sweep.point(number)).map_or_default(|scenario| resource_names(&scenario))
             })
         } else {
             sweep.sample_scenarios().map(|scenario| resource_names(&scenario)).collect()

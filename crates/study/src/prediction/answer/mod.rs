@@ -122,7 +122,7 @@ impl Findings {
     pub fn after_search(sweep: &SweepResult, focus: &Focus, search: SearchOutcome) -> Arc<Findings> {
         let speedups = sweep.rows.iter().filter(|row| row.agents > 1).filter_map(|row| Some(row.speedup?.estimate));
         let mut findings = Findings::decide(sweep, focus, Policy::for_teams(focus.subject, speedups));
-        findings.likely_times = focus.source.scenario().map(|file| likely_times(file, sweep)).unwrap_or_default();
+        findings.likely_times = focus.source.scenario().map_or_default(|file| likely_times(file, sweep));
 
         findings.search = search;
         for open in &mut findings.search.open {
@@ -189,7 +189,7 @@ impl Findings {
         Findings {
             doubts: collect_doubts(sweep, focus, decision.only),
             agreement: measured.as_ref().and_then(|measured| agreement_finding(sweep, measured)),
-            refuted_rows: measured.as_ref().map(|measured| measured.refuted_rows(sweep)).unwrap_or_default(),
+            refuted_rows: measured.as_ref().map_or_default(|measured| measured.refuted_rows(sweep)),
             single_agent_rows: (0..sweep.rows.len()).filter(|&row| sweep.rows[row].agents == 1).collect(),
             measured,
             search: SearchOutcome::default(),

@@ -157,7 +157,7 @@ impl PlanScenario {
         // `plan.pace` holds the times of finished tasks that were read together with the plan.
         let records = settings.finished.as_ref().or(plan.pace.as_ref());
         let finished_tasks = records.filter(|records| records.count() > 0);
-        let unused_records = records.map(describe_unused_records).unwrap_or_default();
+        let unused_records = records.map_or_default(describe_unused_records);
         let guesses_sessions = settings.profile.is_some() && finished_tasks.is_none();
         if guesses_sessions {
             self.write_guessed_sessions(plan, tasks, &unused_records);
@@ -455,7 +455,7 @@ fn tiers_entry(list: &ModelPrices, settings: &PlanSettings) -> String {
 /// Describes where the prices of a model come from, as in "mainly MODEL at API list prices of DATE".
 fn describe_price_origin(name: &str, table: &PriceFile, settings: &PlanSettings) -> String {
     let source = if settings.prices.is_some() { "your prices" } else { "API list prices" };
-    let date = table.date().map(|date| format!(" of {date}")).unwrap_or_default();
+    let date = table.date().map_or_default(|date| format!(" of {date}"));
     let mainly = if settings.recorded_prices.is_some() { "mainly " } else { "" };
     printable(&format!("{mainly}{name} at {source}{date}"))
 }

@@ -42,7 +42,7 @@ impl PriceFile {
     fn from_yaml(file: &str, bytes: &[u8]) -> Result<PriceFile, Problems> {
         let root = typed_numbers::converted(read::read(file, bytes)?, &PRICE_FILE);
         check::check(file, &root, &PRICE_FILE).or(())?;
-        let models = root.key("models").map(PriceFile::of_models).unwrap_or_default();
+        let models = root.key("models").map_or_default(PriceFile::of_models);
         let date = root.key("date").and_then(Node::text).map(str::to_owned);
         Ok(PriceFile { date, matches_prefixes: true, ..models })
     }

@@ -29,7 +29,7 @@ impl Resolver<'_> {
         let stronger = node
             .key("profile")
             .map(|profile| self.profile(profile, "escalation.profile").in_scenario(prices, task_size));
-        self.stronger_log = stronger.as_ref().map(|resolved| resolved.log).unwrap_or_default();
+        self.stronger_log = stronger.as_ref().map_or_default(|resolved| resolved.log);
         let person = node.key("person").map(|time| self.dist(time, Unit::Seconds, "escalation.person"));
         if stronger.is_none() && person.is_none() {
             let message = "nobody takes the task over";

@@ -15,7 +15,7 @@ impl ScenarioFile {
     /// Returns the names of the tasks that the scenario or its plan lists, in their order.
     #[doc(hidden)]
     pub fn task_names(&self) -> Vec<String> {
-        self.listed_root().map(|root| names(&root)).unwrap_or_default()
+        self.listed_root().map_or_default(|root| names(&root))
     }
 
     /// Returns the scenario with the `recorded` names of its tasks, and each change as recorded and present name. Names

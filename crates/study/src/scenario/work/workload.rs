@@ -396,7 +396,7 @@ impl Resolver<'_> {
             efforts,
             pace,
             generated_from,
-            graphs_by_team_size: same_work.map(|original| original.graphs_by_team_size.clone()).unwrap_or_default(),
+            graphs_by_team_size: same_work.map_or_default(|original| original.graphs_by_team_size.clone()),
             workflow: None,
         })
     }

@@ -413,7 +413,7 @@ impl ResolvedWorkflow {
 
 /// Returns the settings that shape the workflow as one text, which identifies its graphs.
 pub(super) fn settings_as_text(root: &Node) -> String {
-    let text_of = |key: &str| root.key(key).map(Node::to_string).unwrap_or_default();
+    let text_of = |key: &str| root.key(key).map_or_default(Node::to_string);
     ["workload", "roles", "prices"].map(text_of).join(" ") + &text_of("tools")
 }
 

@@ -41,7 +41,7 @@ pub(super) struct Server {
 
 impl Routes {
     pub(in crate::cli) fn from_environment() -> Result<Routes, UnsupportedProxy> {
-        let exempt = variable("no_proxy").map(|(_, list)| list.to_ascii_lowercase()).unwrap_or_default();
+        let exempt = variable("no_proxy").map_or_default(|(_, list)| list.to_ascii_lowercase());
         Ok(Routes {
             for_plain_requests: UserProxy::from_variable("http_proxy")?,
             for_tunnels: UserProxy::from_variable("https_proxy")?,

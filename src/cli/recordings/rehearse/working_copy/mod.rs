@@ -8,11 +8,11 @@ mod git;
 mod plan;
 
 use std::ffi::{OsStr, OsString};
+use std::fs::FileTimes;
 use std::io::{Error, ErrorKind, Result as IoResult};
 use std::path::{Component, Path, PathBuf};
 use std::process::Command;
 
-use filetime::FileTime;
 use tempfile::TempDir;
 
 pub(super) use self::plan::CopyPlan;
@@ -182,8 +182,8 @@ fn without_links(path: &Path) -> Option<PathBuf> {
 
 fn copy_times(original: &Path, copy: &Path) -> IoResult<()> {
     let metadata = original.metadata()?;
-    let accessed = FileTime::from_last_access_time(&metadata);
-    filetime::set_symlink_file_times(copy, accessed, FileTime::from_last_modification_time(&metadata))
+    let times = FileTimes::new().set_accessed(metadata.accessed()?).set_modified(metadata.modified()?);
+    std::fs::set_times_nofollow(copy, times)
 }
 
 #[cfg(unix)]

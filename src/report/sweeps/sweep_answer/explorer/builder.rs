@@ -85,7 +85,7 @@ impl<'a> Builder<'a> {
         let rerun = command.and_then(|command| RerunCommand::new(view, &self.grid, command));
         let mut conditions = Vec::new();
         for condition in &self.grid.conditions {
-            let options = rerun.as_ref().map(|rerun| rerun.options(&condition.at)).unwrap_or_default();
+            let options = rerun.as_ref().map_or_default(|rerun| rerun.options(&condition.at));
             conditions.push(self.condition(condition, options));
         }
 
@@ -99,7 +99,7 @@ impl<'a> Builder<'a> {
             start: Start { at: self.typical_condition(), metric: self.first_measure() },
             overview,
             conditions,
-            laws_note: self.basis.map(proviso).unwrap_or_default().to_owned(),
+            laws_note: self.basis.map_or_default(proviso).to_owned(),
             points_note: [
                 logged_load::pale_points(self.answer.summary()),
                 logged_load::smaller_teams(self.answer.summary()),

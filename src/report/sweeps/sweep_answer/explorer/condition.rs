@@ -157,9 +157,9 @@ impl Builder<'_> {
         let mut cells: Vec<String> = self.values.columns.iter().map(|column| column.cells[row].shown.clone()).collect();
 
         let interval = self.values.measure(SPEEDUP).and_then(|speedup| speedup.interval(row));
-        cells.push(interval.map(|ends| ends.map(|end| number::fixed(end, 2)).join("–")).unwrap_or_default());
+        cells.push(interval.map_or_default(|ends| ends.map(|end| number::fixed(end, 2)).join("–")));
         for kind in CurveLaws::KINDS {
-            cells.push(laws.speedup(kind, point.agents).map(self.values.show_speedup).unwrap_or_default());
+            cells.push(laws.speedup(kind, point.agents).map_or_default(self.values.show_speedup));
         }
         cells.push(number::count(point.runs as u64));
         cells
@@ -170,7 +170,7 @@ impl Builder<'_> {
         let mut plots = Vec::new();
         let mut guides = Vec::new();
         for (measure, &range) in self.values.measures.iter().zip(ranges) {
-            plots.push(rows.iter().map(|row| row.map(|row| plot(measure, row, range)).unwrap_or_default()).collect());
+            plots.push(rows.iter().map(|row| row.map_or_default(|row| plot(measure, row, range))).collect());
             if measure.key == SPEEDUP {
                 // The interval of the speedup stands between the figures and the laws.
                 let first_column = self.values.columns.len() + 1;
@@ -190,7 +190,7 @@ impl Builder<'_> {
         Curve {
             team,
             plots,
-            rows: rows.iter().map(|row| row.map(|row| self.cells(row, laws)).unwrap_or_default()).collect(),
+            rows: rows.iter().map(|row| row.map_or_default(|row| self.cells(row, laws))).collect(),
             unfinished: (0..rows.len()).filter(has_failed_runs).collect(),
             beyond: (0..rows.len())
                 .filter(|&step| rows[step].is_some_and(|row| self.view().sweep.rows[row].is_extrapolated == Some(true)))

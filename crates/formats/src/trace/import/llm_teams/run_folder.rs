@@ -72,7 +72,7 @@ fn read_event(value: &Value) -> Event<'_> {
         returncode: integer("returncode"),
         seconds: float("seconds"),
         assignee: text("assignee"),
-        agents: agents.map(|list| list.iter().filter_map(Value::as_str).collect()).unwrap_or_default(),
+        agents: agents.map_or_default(|list| list.iter().filter_map(Value::as_str).collect()),
     }
 }
 

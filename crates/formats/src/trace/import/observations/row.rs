@@ -599,7 +599,7 @@ fn read_time(value: &Value, id: &str, key: &str, position: &mut DocumentPosition
 
 /// Builds the span with these facts. Reports a missing id or an invalid start, and returns `None` for such a span.
 fn build_span(facts: SpanAttributes, context: &RowContext<'_>, position: &mut DocumentPosition<'_>) -> Option<Span> {
-    let id = facts.id(SpanField::Id).map(|id| spans::id(&id)).unwrap_or_default();
+    let id = facts.id(SpanField::Id).map_or_default(|id| spans::id(&id));
     if id.is_empty() {
         let expected = "the id of the span: id, span_id, spanId or context.span_id, or a mapped column";
         position.bad("id", "it is missing", expected);
@@ -615,8 +615,8 @@ fn build_span(facts: SpanAttributes, context: &RowContext<'_>, position: &mut Do
     let trace = context.trace.or(stated_trace.as_deref()).or(context.fallback_trace);
     let parent = stated_parent.as_deref().or(context.parent);
     Some(Span {
-        trace: trace.map(spans::id).unwrap_or_default(),
-        parent: parent.map(spans::id).unwrap_or_default(),
+        trace: trace.map_or_default(spans::id),
+        parent: parent.map_or_default(spans::id),
         id,
         name: columns::operation_name(facts.text(SpanField::Name).unwrap_or_default()).to_owned(),
         start,

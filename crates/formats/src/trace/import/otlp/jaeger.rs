@@ -29,7 +29,7 @@ pub(super) fn add_trace(trace: &Value, position: &mut DocumentPosition<'_>, span
 
 /// Converts a span that `process` wrote. Reports a span without an id or a start, and returns `None` for it.
 fn parse_span(value: &Value, trace_id: &str, process: &Value, position: &mut DocumentPosition<'_>) -> Option<Span> {
-    let id = json::text(value, "spanID").map(spans::id).unwrap_or_default();
+    let id = json::text(value, "spanID").map_or_default(spans::id);
     if id.is_empty() {
         position.bad("spanID", "it is missing", "the id of the span");
         return None;
@@ -85,7 +85,7 @@ fn read_time(span: &Value, id: &str, key: &str, position: &mut DocumentPosition<
 
 /// Returns the parent of a span, and the spans that it is linked to.
 fn references(value: &Value, trace_id: &str) -> (String, Vec<String>) {
-    let mut parent = json::text(value, "parentSpanID").map(spans::id).unwrap_or_default();
+    let mut parent = json::text(value, "parentSpanID").map_or_default(spans::id);
     let mut links = Vec::new();
     for reference in value.get("references").and_then(Value::as_array).into_iter().flatten() {
         let Some(other) = json::text(reference, "spanID").map(spans::id) else { continue };

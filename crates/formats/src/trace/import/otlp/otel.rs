@@ -42,7 +42,7 @@ pub(super) fn add_batch(batch: &Value, position: &mut DocumentPosition<'_>, span
 
 /// Returns the normalized id at the first of these keys, or an empty string.
 fn id_at(value: &Value, keys: &[&str]) -> String {
-    first_present(value, keys).and_then(Value::as_str).map(spans::id).unwrap_or_default()
+    first_present(value, keys).and_then(Value::as_str).map_or_default(spans::id)
 }
 
 /// Reads the start of the span `id`, and reports a start that is missing, invalid or unknown.

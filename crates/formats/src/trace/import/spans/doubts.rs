@@ -41,7 +41,7 @@ pub(super) fn check(SpanGroup { spans, tree, remarks }: &mut SpanGroup) {
 /// Returns a clause such as `, such as summarize,` for a warning, or an empty string if the span's name is not safe to
 /// show.
 fn such_as(span: &Span) -> String {
-    super::roles::short_name(span).map(|name| format!(", such as {name},")).unwrap_or_default()
+    super::roles::short_name(span).map_or_default(|name| format!(", such as {name},"))
 }
 
 /// Returns true for a successful call that has neither a model nor input tokens.

@@ -189,7 +189,7 @@ fn parents_in<'a>(host: &SpanGroup, roots: impl Iterator<Item = &'a Span>) -> Ve
             None => leaves.around(root).only(),
         };
         let parent = place.map(|index| &host.spans[index]).or(main);
-        ids.push(parent.map(|span| span.id.clone()).unwrap_or_default());
+        ids.push(parent.map_or_default(|span| span.id.clone()));
     }
     ids
 }

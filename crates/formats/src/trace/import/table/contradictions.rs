@@ -63,7 +63,7 @@ fn running_totals(source: &MappedTable<'_>, calls: &[&TimedRow]) -> Option<Quest
     })?;
 
     let name = source.column(field);
-    let counter = counter.map(|counter| format!(",counter={}", source.column(counter))).unwrap_or_default();
+    let counter = counter.map_or_default(|counter| format!(",counter={}", source.column(counter)));
     let question = Question::new(name, "grows from call to call, as a running total does")
         .with_reading("it is a running total", format!("{}:cumulative={name}{counter}", field.name()))
         .with_reading("it counts each call alone", source.part(field, field));

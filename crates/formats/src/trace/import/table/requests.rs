@@ -191,7 +191,7 @@ pub(super) fn join_continuations(
         let opening = rows[part.clone()].iter().take_while(|row| row.start <= rows[part.start].start + SECOND);
         opening.take(MAX_OPENING_STEPS).map(&role).collect()
     };
-    let first_roles = parts.first().map(opening_roles).unwrap_or_default();
+    let first_roles = parts.first().map_or_default(opening_roles);
 
     let mut requests: Vec<Range<usize>> = Vec::new();
     for part in parts {

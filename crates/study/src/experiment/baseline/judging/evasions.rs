@@ -49,7 +49,7 @@ pub(super) fn find(
 
     let mut evasions = Vec::new();
     for (assertion, edit) in suspects {
-        let (claims, _problems) = scope.as_ref().map(|scope| scope.assign(vec![assertion])).unwrap_or_default();
+        let (claims, _problems) = scope.as_ref().map_or_default(|scope| scope.assign(vec![assertion]));
         let as_recorded = judge(&claims).into_iter().next();
         let is_evaded = match as_recorded.as_ref().map(|outcome| outcome.status) {
             Some(ClaimStatus::Satisfied) => false,

@@ -150,7 +150,7 @@ impl Verdict {
 
     /// Returns the label of a point in files: `preassigned, 4 agents`.
     pub fn place(&self, point: &PointOutcome) -> String {
-        self.checked.as_ref().map(|checked| checked.place(point)).unwrap_or_default()
+        self.checked.as_ref().map_or_default(|checked| checked.place(point))
     }
 
     /// Adds the comparison of two runs.

@@ -111,7 +111,7 @@ pub(super) fn failures(points: &Points<'_>) -> Vec<Finding> {
     let failed = Proportion::new(u64::from(point.runs - point.completed), point.runs.into());
 
     let diagnosis = failure.diagnosis.as_ref().filter(|diagnosis| diagnosis.goal() == RemedyGoal::Completion);
-    let diagnosed = diagnosis.map(|diagnosis| of_diagnosis(diagnosis, &[row])).unwrap_or_default();
+    let diagnosed = diagnosis.map_or_default(|diagnosis| of_diagnosis(diagnosis, &[row]));
     let cause = main_cause_of_failures(&diagnosed).cloned();
     let remedies = diagnosed
         .into_iter()

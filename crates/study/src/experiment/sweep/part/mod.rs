@@ -96,11 +96,8 @@ pub fn decode_with_model(plan: &str, packed: impl Read) -> Result<(u32, Vec<Fini
         return Err("it unpacks to more than 1 GiB".to_owned());
     }
 
-    let (_head, layout, points): (PartHead, Layout, Vec<StoredPoint>) = if format == CURRENT_FORMAT {
-        parse(&plain)?
-    } else {
-        migration::upgrade(format, &plain)?
-    };
+    let (_head, layout, points): (PartHead, Layout, Vec<StoredPoint>) =
+        if format == CURRENT_FORMAT { parse(&plain)? } else { migration::upgrade(format, &plain)? };
     Ok((layout.model, layout.restore(points)))
 }
 

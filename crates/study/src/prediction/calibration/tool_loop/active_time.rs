@@ -233,7 +233,7 @@ fn waits_for_worker(releases: &[(Time, usize)], agent: usize, start: Time, end: 
 
 /// Returns true if the name of a step's tool suggests that it edits files.
 fn is_edit(trace: &Trace, step: &TraceStep) -> bool {
-    let name = step.more().tool.map(|tool| trace.name(tool).to_ascii_lowercase()).unwrap_or_default();
+    let name = step.more().tool.map_or_default(|tool| trace.name(tool).to_ascii_lowercase());
     // "dispatch" contains "patch", but is not an edit.
     let has_edit_word = EDIT_TOOLS.iter().any(|part| name.contains(part)) && !name.contains("dispatch");
     name == "write" || name.ends_with("_to_file") || has_edit_word

@@ -198,10 +198,8 @@ impl WorkflowSweep {
             bill: file.check_bill(),
             ledger,
             steps: if varies_only_concurrency { workflow.totals() } else { None },
-            program_steps: recording
-                .map(|runs| ProgramSteps::new(&runs.traces, &file.recording_prices()))
-                .unwrap_or_default(),
-            graph_warnings: recording.map(|runs| GraphWarnings::new(question, runs)).unwrap_or_default(),
+            program_steps: recording.map_or_default(|runs| ProgramSteps::new(&runs.traces, &file.recording_prices())),
+            graph_warnings: recording.map_or_default(|runs| GraphWarnings::new(question, runs)),
             servers,
             slots,
             slow_requests: recording.and_then(|runs| SlowRequests::of(runs)),
