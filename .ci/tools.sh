@@ -77,8 +77,7 @@ restore_dependencies() {
 }
 
 save_dependencies() {
-    find target web/target -type f -not -path '*brooks*' \
-        \( -path '*/.fingerprint/*' -o -path '*/build/*' -o -path '*/deps/lib*' -o -path '*/deps/*.d' \) -print0 |
+    find target web/target -type f -path '*/build/*' -not -path '*brooks*' -print0 |
         tar -c --format=posix --null -T - -f "$dependencies.new"
     mv "$dependencies.new" "$dependencies"
 }

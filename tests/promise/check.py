@@ -73,7 +73,8 @@ def check_programs(programs: dict[str, str], arguments: list[str], source: Path,
 
 def check_rust(library: Path, tree: Path, scratch: Path) -> list[Break]:
     rustc = ["rustc", "--edition=2024", "--emit=metadata", "--cap-lints=allow", f"--out-dir={scratch}"]
-    rustc += [f"--extern=brooks={library}", f"-Ldependency={library.parent}/deps"]
+    rustc += [f"--extern=brooks={library}"]
+    rustc += [f"-Ldependency={folder}" for folder in sorted(library.parent.glob("build/*/*/out"))]
     return check_programs(release.rust_programs(tree), rustc, scratch / "program.rs", ROOT)
 
 
