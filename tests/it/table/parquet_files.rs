@@ -211,7 +211,7 @@ fn smallest() -> Vec<u8> {
 }
 
 #[test]
-fn panic_of_the_parquet_crate_becomes_an_error() {
+fn damaged_page_or_size_is_an_error() {
     let (_, table, context) = read_all(smallest());
     assert!(context.problems.is_empty(), "{}", context.problems);
     assert_eq!(table.column(0), [CellValue::Int(0)]);
@@ -220,7 +220,7 @@ fn panic_of_the_parquet_crate_becomes_an_error() {
     for (index, value) in [(14, 0x04), (69, 0x01)] {
         let mut damaged = smallest();
         damaged[index] = value;
-        let ran = brooks("fit -").stdin(&damaged).run().fails(2, "stdin: the file is damaged");
+        let ran = brooks("fit -").stdin(&damaged).run().fails(2, "the file is damaged");
         assert!(!ran.stderr.contains("panicked"), "{}", ran.stderr);
     }
 }

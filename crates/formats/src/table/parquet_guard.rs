@@ -146,3 +146,12 @@ impl Iterator for CheckedPages {
         self.get_next_page().transpose()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn panic_of_a_reader_becomes_an_error() {
+        let result: Result<(), String> = super::catch_panic(|| panic!("index out of bounds"));
+        assert_eq!(result.unwrap_err(), "the file is damaged");
+    }
+}

@@ -204,19 +204,19 @@ pub(super) fn starts_with_head(format: u8) -> bool {
 }
 
 /// Parses the unpacked bytes of a part in an earlier format.
-pub(super) fn upgrade(format: u8, plain: &[u8]) -> Result<Part, String> {
+pub(super) fn upgrade(format: u8, plain: &[u8]) -> Result<Part, Box<dyn std::error::Error>> {
     match format {
         1 => {
-            let (plan_hash, points) = super::parse(plain)?;
+            let (plan_hash, points) = postcard::from_bytes(plain)?;
             Ok(upgrade_format_1(plan_hash, points))
         }
         2 => {
-            let (head, points) = super::parse(plain)?;
+            let (head, points) = postcard::from_bytes(plain)?;
             let layout = Layout3 { model: 2, metrics: names(METRICS_2), incidents: names(INCIDENTS_2) };
             Ok(upgrade_format_3(head, layout, points))
         }
         _ => {
-            let (head, layout, points) = super::parse(plain)?;
+            let (head, layout, points) = postcard::from_bytes(plain)?;
             Ok(upgrade_format_3(head, layout, points))
         }
     }

@@ -66,7 +66,7 @@ pub fn pack(plain: &[u8]) -> std::io::Result<Vec<u8>> {
 pub fn head(packed: impl Read) -> Result<PartHead, String> {
     let (format, frame) = open(packed)?;
     if !migration::starts_with_head(format) {
-        let (head, ..) = migration::upgrade(format, &unpack(frame, MAX_BYTES)?)?;
+        let (head, ..) = migration::upgrade(format, &unpack(frame, MAX_BYTES)?).map_err(|error| error.to_string())?;
         return Ok(head);
     }
     parse(&unpack(frame, HEAD_BYTES)?)
@@ -96,8 +96,11 @@ pub fn decode_with_model(plan: &str, packed: impl Read) -> Result<(u32, Vec<Fini
         return Err("it unpacks to more than 1 GiB".to_owned());
     }
 
-    let (_head, layout, points): (PartHead, Layout, Vec<StoredPoint>) =
-        if format == CURRENT_FORMAT { parse(&plain)? } else { migration::upgrade(format, &plain)? };
+    let (_head, layout, points): (PartHead, Layout, Vec<StoredPoint>) = if format == CURRENT_FORMAT {
+        parse(&plain)?
+    } else {
+        migration::upgrade(format, &plain).map_err(|error| error.to_string())?
+    };
     Ok((layout.model, layout.restore(points)))
 }
 
