@@ -1,6 +1,9 @@
 // Reads the dispatchers of undici, through which `fetch` sends its requests. They keep their settings under symbols.
 "use strict";
 
+// Node's own undici decides which global dispatcher `fetch` uses. Version 8, in Node 26, has a new one.
+const GLOBAL_DISPATCHER = Symbol.for(`undici.globalDispatcher.${parseInt(process.versions.undici ?? "") >= 8 ? 2 : 1}`);
+
 /** @type {WeakMap<object, unknown>} */
 const twins = new WeakMap();
 
@@ -10,7 +13,7 @@ const twins = new WeakMap();
  * @returns {any}
  */
 function dispatcherOf(options) {
-  return Object(options).dispatcher ?? Reflect.get(globalThis, Symbol.for("undici.globalDispatcher.1"));
+  return Object(options).dispatcher ?? Reflect.get(globalThis, GLOBAL_DISPATCHER);
 }
 
 /**
