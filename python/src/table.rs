@@ -533,8 +533,13 @@ impl Table {
 
     /// Inverse of `__reduce__`.
     #[staticmethod]
-    #[pyo3(signature = (columns, numbers, plan, source = None))]
-    fn _of(columns: Vec<Column>, numbers: Vec<Option<usize>>, plan: Plan, source: Option<Py<sweep::Sweep>>) -> Table {
+    #[pyo3(name = "_of", signature = (columns, numbers, plan, source = None))]
+    fn restore(
+        columns: Vec<Column>,
+        numbers: Vec<Option<usize>>,
+        plan: Plan,
+        source: Option<Py<sweep::Sweep>>,
+    ) -> Table {
         Table { columns: columns.into_iter().map(Column::into_series).collect(), numbers, plan, source }
     }
 }

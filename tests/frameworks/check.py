@@ -19,7 +19,7 @@ from mock_api import Call, Json, MockApi
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 # Pins the packages that have no version here or in versions.txt.
-RELEASED_BEFORE = "2026-12-29T00:00:00Z"
+RELEASED_BEFORE = "2027-01-07T00:00:00Z"
 # Each with its row in the tutorial, and the packages that its users already have.
 FRAMEWORKS = {
     "langgraph": ("LangGraph", ["langgraph", "langchain-openai"]),
