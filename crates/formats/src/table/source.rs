@@ -114,7 +114,7 @@ impl ImportContext {
     }
 }
 
-/// Returns the [extension] that says what a file holds, also if it is compressed: `csv` for `a.csv.gz`.
+/// Returns the extension that says what a file holds, also if it is compressed: `csv` for `a.csv.gz`.
 pub fn inner_extension(path: &str) -> String {
     extension([".gz", ".zst"].iter().find_map(|ending| path.strip_suffix(ending)).unwrap_or(path))
 }

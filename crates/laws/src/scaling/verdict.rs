@@ -103,7 +103,7 @@ pub fn judge_means(points: &[Point], pure: PureError, fits: &[Fit]) -> Verdict {
     decide(points, pure, fits, &intervals(points, pure))
 }
 
-/// Returns the intervals of the means by ascending team size. Without repetitions, [`ASSUMED_NOISE`] sets their width.
+/// Returns the intervals of the means by ascending team size. Without repetitions, `ASSUMED_NOISE` sets their width.
 pub fn intervals(points: &[Point], pure: PureError) -> Vec<(f64, Interval)> {
     if pure.df == 0 {
         return sorted_intervals(points, points.iter().map(|point| ASSUMED_NOISE * point.x));

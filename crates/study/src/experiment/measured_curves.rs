@@ -307,7 +307,8 @@ fn sizes_and_values(rows: &[MeasuredRow]) -> Vec<(f64, f64)> {
     rows.iter().map(|row| (row.n, row.value)).collect()
 }
 
-/// Like [`two_times`], for a table that has been read.
+/// If a table holds only the times of one agent and of one team size, returns the mean seconds of one agent, the mean
+/// seconds of the team, and the team size.
 pub fn two_times_in(measured: &Measurements) -> Option<(f64, f64, f64)> {
     if measured.kind != MeasurementKind::Time {
         return None;

@@ -303,7 +303,7 @@ impl RecordedRuns {
         self.runs.iter().map(|[likely, ..]| &**likely)
     }
 
-    /// Returns the [likely](Self::likely) runs, and then those that ended in an error.
+    /// Returns the likely runs, and then those that ended in an error.
     pub fn all(&self) -> impl Iterator<Item = &Workflow> + Clone {
         self.runs.iter().chain(&self.failed_runs).map(|[likely, ..]| &**likely)
     }
