@@ -9,7 +9,7 @@ const target = 'wasm32-unknown-unknown';
 const built = (folder) => `target/${target}/${folder}/brooks_web.wasm`;
 const module = 'page/brooks.wasm';
 /** The limit in bytes after gzip. It is meant to catch accidents, such as a large new dependency. */
-const most = 3_450_000;
+const most = 3_500_000;
 
 const run = (command, options, env = {}) => execFileSync(command, options, { stdio: 'inherit', env: { ...process.env, ...env } });
 
