@@ -8,6 +8,7 @@
 //! | which runs to make | `grid`, `combination` |
 //! | one run, and whether it counts | `run`, `distrust`, `no_reply` |
 //! | whether it takes virtual or real time | `clock` |
+//! | repeat a run that started slowly | `slow_starts` |
 //! | protect the user's files | `working_copy`, `output` |
 //! | keep the program from the provider | `environment`, `proxy`, `providers` |
 //! | read its output, and end its processes | `process`, `process_tree` |
@@ -24,6 +25,7 @@ mod process_tree;
 mod providers;
 mod proxy;
 mod run;
+mod slow_starts;
 mod working_copy;
 
 use std::collections::BTreeSet;
@@ -39,6 +41,7 @@ use self::output::Output;
 use self::providers::ProviderHosts;
 use self::proxy::{NetworkPolicy, Routes};
 use self::run::{Outcome, Rehearsal};
+use self::slow_starts::FinishedRun;
 use self::working_copy::{CopyError, CopyPlan};
 use crate::cli::args::{PageArgs, PriceArgs, file_of};
 use crate::cli::input::prices::Billing;
@@ -54,7 +57,6 @@ use crate::prediction::series::SeriesCurves;
 use crate::problem::{Note, first_few, plural};
 use crate::replies::{ReplyFile, ReplyFileError};
 use crate::stand_in::Replies;
-use crate::trace::recorder::RunLabel;
 
 const MAX_NAMED_FOLDERS: usize = 10;
 /// The reasons of this many runs without a result are printed.
@@ -111,6 +113,11 @@ impl RehearseCommand {
     fn series_options(&self) -> SeriesOptions {
         SeriesOptions { deadline: self.deadline.clone(), budget: self.budget.clone(), model: self.model.clone() }
     }
+
+    /// Returns false for the flags under which the program's tools act only once in each run.
+    fn may_repeat_runs(&self) -> bool {
+        self.clock != ClockChoice::Real && !self.allow_network
+    }
 }
 
 /// clap would turn `{n}` into a line break. An empty style prevents that, and is not shown.
@@ -160,6 +167,7 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_
         progress: Progress::by_program_runs(console, combinations.len()),
         timekeeper: Timekeeper::new(console, args.clock, args.allow_network),
         words: &args.words,
+        program: args.grid.program(&args.words),
         prepare: args.prepare.as_deref(),
         replies,
         network: Arc::new(NetworkPolicy { providers: Arc::new(ProviderHosts::from_environment()), routes }),
@@ -212,7 +220,8 @@ fn run_all(
     combinations: &[Combination],
     output: &mut Output<'_>,
 ) -> Result<Vec<String>, Failure> {
-    let program = args.grid.program(&args.words);
+    let mut may_repeat = args.may_repeat_runs();
+    let mut finished = Vec::new();
     let mut failed_points = BTreeSet::new();
     let mut failures = Vec::new();
     for (done, combination) in combinations.iter().enumerate() {
@@ -223,9 +232,8 @@ fn run_all(
 
         rehearsal.progress.start_run(done, combination);
         match rehearsal.run(combination)? {
-            Outcome::Finished(mut calls) => {
-                calls.axes = combination.axes.clone();
-                calls.label = calls.label.map(|label| RunLabel { program: Some(program), ..label });
+            Outcome::Finished(calls) => {
+                finished.push(FinishedRun::new(combination, &calls));
                 output.add(&calls)?;
             }
             Outcome::Distrusted(reason) => {
@@ -234,6 +242,7 @@ fn run_all(
                     failures.push(reason.describe(combination, &rehearsal.replies.index));
                 }
                 if reason.may_have_reached_provider() {
+                    may_repeat = false;
                     break;
                 }
             }
@@ -241,10 +250,22 @@ fn run_all(
                 output.discard_runs()?;
                 return run_all(rehearsal, args, combinations, output);
             }
-            Outcome::Interrupted => {
-                failures.push(format!("Interrupted at {combination}. {}", what_is_kept(&args.output, output.runs())));
-                return Err(Failure::Interrupted(failures.join("\n")));
+            Outcome::Interrupted => return Err(interrupted(args, combination, output, failures)),
+        }
+    }
+
+    if may_repeat {
+        match slow_starts::repeat(rehearsal, &finished, output)? {
+            Some((combination, Outcome::Distrusted(reason))) if reason.may_have_reached_provider() => {
+                failures.push(reason.describe(combination, &rehearsal.replies.index));
             }
+            Some((_, Outcome::ClocksDisagree)) => {
+                output.discard_runs()?;
+                return run_all(rehearsal, args, combinations, output);
+            }
+            Some((combination, Outcome::Interrupted)) => return Err(interrupted(args, combination, output, failures)),
+            // A program may refuse to do the same work twice. Its first run stands.
+            Some(_) | None => {}
         }
     }
 
@@ -252,6 +273,11 @@ fn run_all(
         failures.push(format!("No result in {}.", plural(failed_points.len() - failures.len(), "more run")));
     }
     Ok(failures)
+}
+
+fn interrupted(args: &RehearseCommand, at: &Combination, output: &Output<'_>, mut failures: Vec<String>) -> Failure {
+    failures.push(format!("Interrupted at {at}. {}", what_is_kept(&args.output, output.runs())));
+    Failure::Interrupted(failures.join("\n"))
 }
 
 fn print_series(console: &Console, args: &RehearseCommand) -> CommandResult {

@@ -19,10 +19,10 @@ pub(super) struct Output<'a> {
     path: &'a Path,
     /// Where the earlier rehearsal is kept until this one has a result.
     stale: PathBuf,
-    /// The rows of the finished runs.
-    rows: Vec<u8>,
-    runs: usize,
+    /// The rows of each finished run.
+    runs: Vec<Vec<u8>>,
     saved_bytes: usize,
+    is_saved: bool,
 }
 
 impl Output<'_> {
@@ -44,38 +44,48 @@ impl Output<'_> {
             refuse_other_file(&stale)?;
             atomic_file::rename(earlier, &stale).map_err(io_failure)?;
         }
-        Ok(Output { path, stale, rows: Vec::new(), runs: 0, saved_bytes: 0 })
+        Ok(Output { path, stale, runs: Vec::new(), saved_bytes: 0, is_saved: true })
     }
 
     /// Returns the number of finished runs.
     pub(super) fn runs(&self) -> usize {
-        self.runs
+        self.runs.len()
     }
 
     /// Adds a finished run. The latest ones may be in the file only after [`Output::save`].
     pub(super) fn add(&mut self, run: &RecordedProgram) -> CommandResult {
-        run.write(&mut self.rows).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
-        self.runs += 1;
-        if self.rows.len() as f64 >= GROWTH_BETWEEN_SAVES * self.saved_bytes as f64 { self.save() } else { Ok(()) }
+        self.runs.push(self.rows_of(run)?);
+        self.is_saved = false;
+        if self.bytes() as f64 >= GROWTH_BETWEEN_SAVES * self.saved_bytes as f64 { self.save() } else { Ok(()) }
+    }
+
+    /// Replaces the run that was added at this position. The file changes with the next [`Output::save`].
+    pub(super) fn replace(&mut self, index: usize, run: &RecordedProgram) -> CommandResult {
+        self.runs[index] = self.rows_of(run)?;
+        self.is_saved = false;
+        Ok(())
     }
 
     /// Removes the finished runs, also from the file.
     pub(super) fn discard_runs(&mut self) -> CommandResult {
-        self.rows.clear();
-        self.runs = 0;
+        self.runs.clear();
+        self.is_saved = self.saved_bytes == 0;
         self.save()
     }
 
     pub(super) fn save(&mut self) -> CommandResult {
-        if self.saved_bytes == self.rows.len() {
+        if self.is_saved {
             return Ok(());
         }
         // The program may have written a file of this name.
         refuse_other_file(self.path)?;
         let mut file = AtomicFile::create(self.path.to_owned())?;
-        file.write_all(&self.rows).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
+        for rows in &self.runs {
+            file.write_all(rows).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
+        }
         file.keep()?;
-        self.saved_bytes = self.rows.len();
+        self.saved_bytes = self.bytes();
+        self.is_saved = true;
 
         if let Some(stale) = self.earlier_rehearsal() {
             std::fs::remove_file(stale).map_err(|error| Failure::Io { path: stale.to_owned(), error })?;
@@ -87,6 +97,16 @@ impl Output<'_> {
     pub(super) fn earlier_rehearsal(&self) -> Option<&Path> {
         let is_kept = self.stale.exists() && is_replaceable(&self.stale).unwrap_or(false);
         is_kept.then_some(&self.stale)
+    }
+
+    fn rows_of(&self, run: &RecordedProgram) -> Result<Vec<u8>, Failure> {
+        let mut rows = Vec::new();
+        run.write(&mut rows).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
+        Ok(rows)
+    }
+
+    fn bytes(&self) -> usize {
+        self.runs.iter().map(Vec::len).sum()
     }
 }
 

@@ -46,6 +46,8 @@ pub(super) struct Rehearsal<'a> {
     pub(super) progress: Progress,
     pub(super) timekeeper: Timekeeper<'a>,
     pub(super) words: &'a [OsString],
+    /// A digest of the command as it was typed.
+    pub(super) program: u64,
     pub(super) prepare: Option<&'a str>,
     pub(super) replies: Arc<Replies>,
     pub(super) network: Arc<NetworkPolicy>,
@@ -241,7 +243,9 @@ impl Rehearsal<'_> {
         let size = combination.size();
         let Execution { stand_in, last_lines, code, mut label, .. } = program;
         label.recorded_peak = self.replies.index.peak_of_other_sizes(size);
+        label.program = Some(self.program);
         calls.label = Some(label);
+        calls.axes = combination.axes.clone();
         calls.name_rehearsed_steps(&stand_in.steps());
 
         let seconds = [stand_in.planned_seconds(), calls.rehearsed_seconds()];
