@@ -166,13 +166,10 @@ pub(in crate::cli) fn forecast(console: &Console, args: &ForecastArgs) -> Comman
 
 /// Fails as `brooks optimal` does if no team meets the deadline and the budget.
 fn check_limits_met(forecast: &Forecast) -> CommandResult {
-    let limits = match (forecast.choice.misses_deadline, forecast.choice.misses_budget) {
-        (false, false) => return Ok(()),
-        (true, false) if forecast.goal.budget.is_none() => "the deadline",
-        (true, _) => "both the deadline and the budget",
-        (false, true) => "the budget",
-    };
-    Err(Failure::Finding(format!("no team meets {limits}")))
+    match render::missed_limits(forecast) {
+        Some(limits) => Err(Failure::Finding(format!("no team meets {limits}"))),
+        None => Ok(()),
+    }
 }
 
 /// Runs `brooks forecast` with these arguments without printing, for language bindings. `text` is the content of a plan

@@ -13,3 +13,4 @@ pub use figures::{charts, full_table, short_table};
 pub(crate) use handover::to_schedule;
 pub use reason::headline;
 pub use words::findings;
+pub(crate) use words::missed_limits;

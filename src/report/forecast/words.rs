@@ -77,6 +77,16 @@ fn time_and_cost(team: &TeamForecast) -> String {
     format!("about {}{time_kind}{}", rough_time(team.judged().p50), cost.unwrap_or_default())
 }
 
+/// Names the limits that no team meets, such as "the deadline".
+pub(crate) fn missed_limits(forecast: &Forecast) -> Option<&'static str> {
+    match (forecast.choice.misses_deadline, forecast.choice.misses_budget) {
+        (false, false) => None,
+        (true, false) if forecast.goal.budget.is_none() => Some("the deadline"),
+        (true, _) => Some("both the deadline and the budget"),
+        (false, true) => Some("the budget"),
+    }
+}
+
 /// Returns the advice and its range, a sentence each:
 ///
 /// ```text
@@ -89,7 +99,11 @@ pub(super) fn advice(forecast: &Forecast) -> Vec<String> {
         Some(plan) if plan.finished() > 0 => format!(" for the {} left", plural(plan.tasks().len(), "task")),
         _ => String::new(),
     };
-    let recommendation = format!("Use {}: {} (median){remaining_note}.", team_phrase(team), time_and_cost(team));
+    let opening = match missed_limits(forecast) {
+        Some(limits) => format!("No team meets {limits}. The closest is"),
+        None => "Use".to_owned(),
+    };
+    let recommendation = format!("{opening} {}: {} (median){remaining_note}.", team_phrase(team), time_and_cost(team));
 
     let time = team.judged();
     let verb = if team.response_s.is_some() { "have a response time of" } else { "take" };

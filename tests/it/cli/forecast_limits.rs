@@ -254,6 +254,20 @@ fn forecast_verdict_quotes_the_figures_behind_its_advice() {
 }
 
 #[test]
+fn forecast_opens_with_a_limit_that_no_team_meets() {
+    let folder = project(&[("p.csv", APART)]);
+    let first_line = |option: &str, code: i32| {
+        let line = format!("forecast p.csv -r 10 --max-agents 2 --format json {option}");
+        let document = brooks(&line).within(&folder).run().json_with_code(code);
+        document["verdict"][0].as_str().expect("a verdict").to_owned()
+    };
+
+    assert!(first_line("--deadline 100h", 0).starts_with("Use "));
+    assert!(first_line("--deadline 1m", 1).starts_with("No team meets the deadline. The closest is "));
+    assert!(first_line("--budget 0.01usd", 1).starts_with("No team meets the budget. The closest is "));
+}
+
+#[test]
 fn forecast_for_a_chain_of_tasks_shows_the_means_of_all_teams() {
     let files = [("p.csv", "id,time,depends_on\na,10m,\nb,10m,a\n")];
     let arguments = "p.csv -r 10 --max-agents 3 --quota 7d=900usd";
