@@ -113,6 +113,15 @@ fn second_line_does_not_offer_unnoticed_errors_as_a_remedy() {
 }
 
 #[test]
+fn second_line_does_not_blame_a_default_for_errors_that_the_advised_team_has_too() {
+    let agents = "--latency 30s --error-rate 0.1 --conflict-probability 0.05 --set detection=0.8";
+    let tokens = "--model claude-sonnet-5 --input-tokens 6000 --output-tokens 800";
+    let text = screen(&format!("sweep --tasks 60 --serial 10% {agents} {tokens}"));
+
+    assert!(text.contains("Otherwise, use about 2 agents: ") && !text.contains("% wrong"), "{text}");
+}
+
+#[test]
 fn default_that_keeps_the_team_gets_no_second_line() {
     let text = screen("sweep --tasks 40 --latency 10s --spread 0 --error-rate 0.2 -n 1,2,4 -r 20");
 

@@ -51,7 +51,7 @@ pub struct OtherTeam {
     pub settings: Vec<String>,
     /// Its mean time under the other value of the default.
     pub seconds: f64,
-    /// The share of its tasks that then end up wrong, if that is notable.
+    /// The share of its tasks that then end up wrong, if that is notable and differs from the advised team's.
     pub wrong_share: Option<f64>,
 }
 

@@ -41,6 +41,8 @@ pub struct ComparedTeams {
     teams: Vec<ComparedTeam>,
     /// The index of the advised team.
     advised: usize,
+    /// Its share of correct tasks under the defaults.
+    advised_quality: f64,
     /// True if a search could choose a larger team than any of these.
     has_larger_teams: bool,
     /// The events of one run of every team.
@@ -81,7 +83,16 @@ impl ComparedTeams {
         let budget = BASE_EVENTS.max(SHARE_OF_SWEEP * events_of_sweep);
         let has_larger_teams = summary.has_open_sizes
             && result.rows.iter().all(|row| result.width.is_none_or(|width| width > row.agents.into()));
-        Some(ComparedTeams { file: file.clone(), teams, advised, has_larger_teams, events_per_run, budget })
+        let advised_quality = result.rows[advised].quality().map_or(1.0, |quality| quality.mean);
+        Some(ComparedTeams {
+            file: file.clone(),
+            teams,
+            advised,
+            advised_quality,
+            has_larger_teams,
+            events_per_run,
+            budget,
+        })
     }
 
     /// Sets the other team of each assumption that has one. The `assumptions` are ranked, and the last ones are left out
@@ -135,7 +146,8 @@ impl ComparedTeams {
 
         let mut settings = self.teams[choice.team].settings.clone();
         settings.retain(|setting| !self.teams[self.advised].settings.contains(setting));
-        let wrong_share = Some(1.0 - chosen.quality).filter(|share| *share > QUALITY_TOLERANCE);
+        let changes_quality = (self.advised_quality - chosen.quality).abs() > QUALITY_TOLERANCE;
+        let wrong_share = Some(1.0 - chosen.quality).filter(|share| changes_quality && *share > QUALITY_TOLERANCE);
         let size = if candidates.iter().all(|team| team.agents == chosen.agents) {
             OtherSize::Stated
         } else if candidates.iter().all(|team| team.agents <= chosen.agents) && self.has_larger_teams {
