@@ -244,7 +244,7 @@ fn metrics() -> impl Iterator<Item = Entry> {
 /// Returns an entry for the short name of each use of time, and another for its full name if that differs.
 fn uses_of_time() -> Vec<Entry> {
     let mut entries = Vec::new();
-    for (short_name, full_name, _) in time_uses::words() {
+    for (short_name, full_name) in time_uses::words() {
         let entry = |name: &str| Entry { kind: "use of time", name: name.to_owned(), text: full_name.to_owned() };
         entries.push(entry(short_name));
         if full_name != short_name {

@@ -73,12 +73,11 @@ pub(in crate::report) static USES: [TimeUse; COUNT] = [
     TimeUse { key: "rework", short: "errors or conflicts", name: "work wasted on errors or conflicts" },
 ];
 
-/// Returns the label in a table, the name in a sentence, and an empty string, for each use of time and for two specific
-/// kinds of lost steps. The empty string exists only for compatibility.
-pub(crate) fn words() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
+/// Returns the label in a table and the name in a sentence, for each use of time and for two specific kinds of lost steps.
+pub(crate) fn words() -> impl Iterator<Item = (&'static str, &'static str)> {
     USES.iter()
-        .map(|time_use| (time_use.short, time_use.name, ""))
-        .chain([DUPLICATED_WORK_NAME, BLOCKED_CLAIMS_NAME].map(|name| (name, name, "")))
+        .map(|time_use| (time_use.short, time_use.name))
+        .chain([DUPLICATED_WORK_NAME, BLOCKED_CLAIMS_NAME].map(|name| (name, name)))
 }
 
 /// Lists the first few notable shares of time, each with its name. The `shares` must be in descending order.

@@ -14,8 +14,6 @@ const FAR_LIMIT_FACTOR: f64 = 10.0;
 const LINEAR_EFFICIENCY: f64 = 0.95;
 /// A curve that follows the linear law is called almost linear if its largest size has at least this efficiency.
 const ALMOST_LINEAR_EFFICIENCY: f64 = 0.75;
-/// The fastest size of a curve without a law is named only if it gains more than this over the smallest size.
-const NOTABLE_GAIN: f64 = 1.25;
 /// A fall is reported if the largest size loses more than this share of the highest throughput.
 const NOTABLE_LOSS: f64 = 0.07;
 
@@ -109,11 +107,6 @@ impl Study {
         let spans_doubling = last.n >= 2.0 * first.n;
         let is_followed_by_decline = last.n < points.last()?.n;
         (spans_doubling && is_followed_by_decline).then_some(MeasuredPlateau { from: first.n, to: last.n })
-    }
-
-    /// Returns true if the fastest size is notably faster than the smallest.
-    pub fn has_notable_gain(&self) -> bool {
-        self.gain() > NOTABLE_GAIN
     }
 
     /// Returns the fall at the end of a curve, if it is notable but not statistically significant. Only curves that
