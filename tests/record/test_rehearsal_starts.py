@@ -45,6 +45,13 @@ def test_slow_start_is_replaced_by_its_repeat(rehearser, slow_run, slow_size):
     assert f"Rehearsing size {slow_size} again" in result.stderr
 
 
+def test_repeat_that_is_faster_but_still_slow_is_repeated(rehearser):
+    result = rehearser.rehearse(program(rehearser, "[0, 4, 2, 0][len(earlier)]"), sizes="2,4")
+
+    assert added_hours(result) == [(2, 0), (4, 0)]
+    assert starts(rehearser) == [2, 4, 4, 4]
+
+
 def test_start_up_that_grows_with_the_size_stays_and_costs_one_repeat(rehearser):
     result = rehearser.rehearse(program(rehearser, "size"), sizes="2,4,8")
 

@@ -43,6 +43,8 @@ def test_words_reach_the_program_and_its_preparation_and_other_braces_stay(rehea
             print(sys.argv[1], open("style").read().strip(), file=seen)
     """)
     axes = ["--axis", "design=debate,vote", "--axis", "style=short", "--prepare", "echo {style} > style"]
+    # In real time, no run is repeated.
+    axes += ["--clock", "real"]
 
     assert rehearser.rehearse([*command, '{"design":"{design}","n":{n},"topic":"{topic}"}'], *axes).code == 0
     seen = (rehearser.folder / "seen").read_text().splitlines()

@@ -255,7 +255,7 @@ fn run_all(
     }
 
     if may_repeat {
-        match slow_starts::repeat(rehearsal, &finished, output)? {
+        match slow_starts::repeat(rehearsal, finished, output)? {
             Some((combination, Outcome::Distrusted(reason))) if reason.may_have_reached_provider() => {
                 failures.push(reason.describe(combination, &rehearsal.replies.index));
             }
