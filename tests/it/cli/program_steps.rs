@@ -80,6 +80,15 @@ fn series_has_its_steps_in_every_format() {
 }
 
 #[test]
+fn no_step_grows_fastest_if_two_grow_alike() {
+    let debate = |size| Debate { tokens_per_agent: 100, judgements: size, ..DEBATE }.log(&[size]);
+    let folder = project(&[("job.jsonl", &(debate(2) + &debate(8)))]);
+
+    let screen = run(&folder, "sweep job.jsonl").done();
+    assert!(screen.contains("judge") && !screen.contains("grows fastest"), "{screen}");
+}
+
+#[test]
 fn steps_are_the_roles_of_a_sweep() {
     for (names, judge) in [(&["debate", "judge"], "judge"), (&["team.py:16", "team.py:17"], "team_py_17")] {
         let log = Debate { names, ..DEBATE }.log(&[8]).replace(r#""rehearsed":"exact","#, "");
