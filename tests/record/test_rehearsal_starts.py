@@ -66,6 +66,22 @@ def test_equal_starts_are_not_repeated(rehearser):
     assert starts(rehearser) == [2, 4]
 
 
+def test_processor_time_counts_the_computing_of_its_own_run_and_no_waiting(rehearser):
+    rehearser.record_one_call()
+    source = """
+    import time
+    time.sleep(3600)
+    while time.process_time() < 3 and sys.argv[1] == "2":
+        pass
+    ask()
+    """
+
+    result = rehearser.rehearse([*rehearser.python(source), "{n}"], sizes="2,4")
+
+    computing, waiting = (row["run_cpu_s"] for row in result.rows)
+    assert 0 < waiting < 3 <= computing < HOUR, result.stderr
+
+
 @pytest.mark.parametrize("calls_of_repeat", [0, 1])
 def test_repeat_with_fewer_calls_does_not_replace_its_run(rehearser, calls_of_repeat):
     command = program(rehearser, "not earlier", calls=f"{calls_of_repeat} if size in earlier else 2")

@@ -150,6 +150,20 @@ fn check_fails_time_outside_the_calls_only_above_its_noise() {
 }
 
 #[test]
+fn check_allows_a_slower_processor_but_not_an_equally_long_wait() {
+    let rows = |before_s: f64, cpu_s: f64, day: usize| {
+        with(Program { before_s, after_s: 0.0, day, ..PLAIN }.rows(), "run_cpu_s", cpu_s)
+    };
+    let rehearsal = |rows: Vec<Value>| lines(&with(with(rows, "size", PLAIN.workers), "rehearsed", "exact"));
+
+    // A start-up of 2 s may grow to 3.5 s by waiting, and to 5.5 s by computing.
+    for (now_s, cpu_s, code) in [(4.0, 4.0, 0), (4.0, 2.0, 1), (5.4, 5.4, 0), (5.6, 5.6, 1), (5.6, 60.0, 1)] {
+        check(&lines(&rows(2.0, 2.0, 1)), &lines(&rows(now_s, cpu_s, 2)), code);
+        check(&rehearsal(rows(2.0, 2.0, 1)), &rehearsal(rows(now_s, cpu_s, 1)), code);
+    }
+}
+
+#[test]
 fn check_names_the_time_after_the_same_calls() {
     let folder = rewritten("run.jsonl", &PLAIN.log(), &Program { after_s: 3.9, ..PLAIN }.log());
 

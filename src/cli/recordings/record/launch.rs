@@ -103,11 +103,12 @@ pub(in crate::cli) fn cannot_start(program: &Path, error: &Error) -> Failure {
 pub(in crate::cli) struct RunClock {
     date: SystemTime,
     started: Instant,
+    earlier_cpu_seconds: Option<f64>,
 }
 
 impl RunClock {
     pub(in crate::cli) fn start() -> RunClock {
-        RunClock { date: SystemTime::now(), started: Instant::now() }
+        RunClock { date: SystemTime::now(), started: Instant::now(), earlier_cpu_seconds: children_cpu_seconds() }
     }
 
     pub(in crate::cli) fn stop(self, size: Option<u32>) -> RunLabel {
@@ -116,6 +117,7 @@ impl RunClock {
         RunLabel {
             start,
             seconds,
+            cpu_seconds: children_cpu_seconds().zip(self.earlier_cpu_seconds).map(|(now, earlier)| now - earlier),
             exit_code: 0,
             is_interrupted: false,
             size,
@@ -126,4 +128,19 @@ impl RunClock {
             queued_outside_seconds: None,
         }
     }
+}
+
+/// Returns the processor time of all child processes that have ended, including the children that they waited for.
+#[cfg(unix)]
+fn children_cpu_seconds() -> Option<f64> {
+    use nix::sys::resource::{UsageWho, getrusage};
+    use nix::sys::time::TimeValLike;
+
+    let usage = getrusage(UsageWho::RUSAGE_CHILDREN).ok()?;
+    Some((usage.user_time() + usage.system_time()).num_microseconds() as f64 / 1e6)
+}
+
+#[cfg(not(unix))]
+fn children_cpu_seconds() -> Option<f64> {
+    None
 }

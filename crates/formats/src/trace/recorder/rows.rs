@@ -23,6 +23,8 @@ pub struct RunLabel {
     /// Seconds since 1970.
     pub start: f64,
     pub seconds: f64,
+    /// The processor time of the command and its children, if the system reports it.
+    pub cpu_seconds: Option<f64>,
     pub exit_code: i32,
     /// True if brooks was asked to stop while the command ran.
     pub is_interrupted: bool,
@@ -109,6 +111,7 @@ fn row(
         ("retry_after_s", json!(call.retry_after_s)),
         ("run", json!(run.map(|run| rounded(run.start)))),
         ("run_s", json!(run.map(|run| rounded(run.seconds)))),
+        ("run_cpu_s", json!(run.and_then(|run| run.cpu_seconds).map(rounded))),
         ("run_rows", json!(run.map(|_| run_rows))),
         ("exit_code", json!(run.map(|run| run.exit_code))),
         ("interrupted", json!(run.and_then(|run| run.is_interrupted.then_some(true)))),

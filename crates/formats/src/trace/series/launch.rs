@@ -21,6 +21,8 @@ pub struct Launch {
     pub(in crate::trace) before_calls_us: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::trace) duration_us: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::trace) cpu_us: Option<u64>,
     /// `None` if the file does not say.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ending: Option<ProgramEnding>,
@@ -84,6 +86,11 @@ impl Launch {
     /// Returns how long the command ran.
     pub fn duration(&self) -> Option<Time> {
         self.duration_us.map(Time::from_us)
+    }
+
+    /// Returns the processor time of the whole command.
+    pub fn cpu_time(&self) -> Option<Time> {
+        self.cpu_us.map(Time::from_us)
     }
 }
 

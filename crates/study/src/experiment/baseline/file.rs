@@ -146,6 +146,7 @@ fn run_object(run: &RunRecord) -> String {
         refusals,
         ending,
         outside_us,
+        cpu_us,
         quoted_tokens,
         steps,
         tasks,
@@ -168,6 +169,7 @@ fn run_object(run: &RunRecord) -> String {
     fields.push(format!("\"refusals\": {refusals}"));
     fields.extend(ending.map(|ending| format!("\"ending\": {}", json!(ending))));
     fields.extend(outside_us.map(|time| format!("\"outside_us\": {time}")));
+    fields.extend(cpu_us.map(|time| format!("\"cpu_us\": {time}")));
     fields.extend(quoted_tokens.map(|tokens| format!("\"quoted_tokens\": {tokens}")));
     if !steps.0.is_empty() {
         fields.push(list_field("steps", steps.0.iter().map(|step| json!(step))));

@@ -46,6 +46,7 @@ const KEYS: &[&str] = &[
     "retry_after_s",
     "run",
     "run_s",
+    "run_cpu_s",
     "run_rows",
     "exit_code",
     "interrupted",
@@ -88,6 +89,7 @@ pub(super) struct Attempt {
     /// When the recorded command started. This tells the runs of a file apart.
     pub(super) run_start: Option<Time>,
     pub(super) run_duration: Option<Time>,
+    pub(super) run_cpu: Option<Time>,
     /// The number of rows that were written for the run.
     pub(super) run_rows: Option<u32>,
     pub(super) ending: Option<ProgramEnding>,
@@ -173,6 +175,7 @@ impl Attempt {
             limits,
             run_start: optional(row, "run", "seconds since 1970", as_time)?,
             run_duration: optional(row, "run_s", "seconds, zero or more", as_time)?,
+            run_cpu: optional(row, "run_cpu_s", "seconds, zero or more", as_time)?,
             run_rows: count(row, "run_rows")?,
             ending: exit_code.map(|code| ProgramEnding::new(code, is_interrupted)),
             size: optional(row, "size", "a whole number from 1 to 1,000,000", as_size)?,

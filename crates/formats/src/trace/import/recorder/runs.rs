@@ -75,6 +75,7 @@ impl Run {
             size: first.size,
             before_calls_us: first.run_start.map(|start| first.start.as_us().saturating_sub(start.as_us())),
             duration_us: self.attempts.iter().find_map(|attempt| attempt.run_duration).map(Time::as_us),
+            cpu_us: first.run_cpu.map(Time::as_us),
             ending: first.ending,
             rehearsed,
             recorded_peak: first.recorded_peak,

@@ -37,7 +37,8 @@ pub(super) fn compare_times(runs: [&RunRecord; 2], tolerances: &Tolerances) -> O
     let values @ [before, now] = [before?, now?].map(|seconds| seconds.max(SHORTEST_SECONDS));
 
     let share = tolerances.user_tolerance(RunMetricKind::Time.key()).unwrap_or(DEFAULT_TOLERANCE);
-    let allowed_rise = noise_outside_calls(before).max(share * (runs[0].seconds() + before));
+    let noise = noise_outside_calls(before) + rise_on_slower_processor(runs[1], before);
+    let allowed_rise = noise.max(share * (runs[0].seconds() + before));
     Some(RunMetric {
         figure: RunMetricKind::OutsideCalls,
         values,
@@ -48,4 +49,13 @@ pub(super) fn compare_times(runs: [&RunRecord; 2], tolerances: &Tolerances) -> O
         verdict: Some(if now - before > allowed_rise { CheckVerdict::Worse } else { CheckVerdict::Equivalent }),
         doubt: None,
     })
+}
+
+/// Returns the seconds that a slower processor may have added to the baseline's time outside the calls.
+///
+/// Start-up is mostly the loading of packages, and its time can double on another machine, or on a shared one a moment
+/// later, without any wait for a core. Only processor time beyond the baseline's start-up counts, and no new wait.
+fn rise_on_slower_processor(now: &RunRecord, seconds_before: f64) -> f64 {
+    let cpu_seconds = now.cpu_us.unwrap_or(0) as f64 / 1e6 / now.runs as f64;
+    (cpu_seconds - seconds_before).clamp(0.0, seconds_before)
 }

@@ -40,6 +40,9 @@ pub struct RunRecord {
     /// The time before the first call and after the last, if the log has it.
     #[serde(default)]
     pub(in crate::experiment::baseline) outside_us: Option<u64>,
+    /// The processor time of the whole program, if the log has it.
+    #[serde(default)]
+    pub(in crate::experiment::baseline) cpu_us: Option<u64>,
     /// The input tokens that repeat the replies of other tasks, if they were counted.
     #[serde(default)]
     pub(in crate::experiment::baseline) quoted_tokens: Option<u64>,
@@ -188,6 +191,7 @@ impl RunRecord {
         let held = RunRecord {
             ending: self.ending.and(now.ending),
             outside_us: self.outside_us.and(now.outside_us),
+            cpu_us: self.cpu_us.and(now.cpu_us),
             quoted_tokens: self.quoted_tokens.and(now.quoted_tokens),
             steps: self.steps.clone(),
             tasks: self.tasks.clone(),

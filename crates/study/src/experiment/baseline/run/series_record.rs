@@ -106,6 +106,7 @@ impl SizeRecord {
             joined.unpriced_tokens = joined.unpriced_tokens.saturating_add(run.unpriced_tokens);
             joined.uncounted_calls = sum_if_known(joined.uncounted_calls, run.uncounted_calls);
             joined.outside_us = sum_if_known(joined.outside_us, run.outside_us);
+            joined.cpu_us = sum_if_known(joined.cpu_us, run.cpu_us);
             joined.quoted_tokens = sum_if_known(joined.quoted_tokens, run.quoted_tokens);
             for (model, is_billed) in &run.models {
                 *joined.models.entry(model.clone()).or_default() |= is_billed;

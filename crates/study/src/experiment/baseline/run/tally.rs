@@ -57,6 +57,7 @@ impl RunRecord {
             refusals,
             ending: None,
             outside_us: None,
+            cpu_us: None,
             quoted_tokens: Some(0),
             steps: ProgramSteps::default(),
             tasks,
@@ -65,6 +66,7 @@ impl RunRecord {
         if let [trace] = traces {
             run.ending = trace.header.launch().ending;
             run.outside_us = trace.time_outside_calls().map(|[before, after]| (before + after).as_us());
+            run.cpu_us = trace.header.launch().cpu_time().map(Time::as_us);
             run.quoted_tokens = Some(quoted_tokens(trace));
             run.steps = ProgramSteps::of_run(trace, prices_of);
         }
