@@ -1,6 +1,6 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
 run := readme install-tools exported-types test python playground book web lint small-scores outside-data langgraph record promise baselines acceptance
-release := optimised slow-cases full-scores samples small-module fuzz-briefly install instructions library frameworks record-frameworks mutants rehearsals
+release := optimised slow-cases full-scores install samples small-module fuzz-briefly instructions library frameworks record-frameworks mutants rehearsals
 # .ci/run exports BROOKS_DATA wherever it finds other people's data.
 left-out := $(if $(BROOKS_DATA),,outside-data)
 
@@ -20,8 +20,6 @@ acceptance: $(filter-out $(left-out),python small-scores outside-data lint langg
 small-module install instructions frameworks record-frameworks full-scores slow-cases: optimised
 # Rehearsals run in real time, so they run alone.
 rehearsals: $(filter-out rehearsals,$(release))
-# `cargo install` moves target/debug/brooks away, which the tests need.
-install: samples mutants
 
 # Only for speed: two chains of long steps, and then the short ones wherever a core is free.
 test: readme
