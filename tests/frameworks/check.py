@@ -19,7 +19,7 @@ from mock_api import Call, Json, MockApi
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 # Pins the packages that have no version here or in versions.txt.
-RELEASED_BEFORE = "2027-01-07T00:00:00Z"
+RELEASED_BEFORE = "2027-01-08T22:00:00Z"
 # Each with its row in the tutorial, and the packages that its users already have.
 FRAMEWORKS = {
     "langgraph": ("LangGraph", ["langgraph", "langchain-openai"]),
@@ -30,8 +30,8 @@ FRAMEWORKS = {
     "crewai": ("CrewAI", ["crewai"]),
     "strands": ("Strands", ["strands-agents[openai]"]),
     "litellm": ("LiteLLM", ["litellm"]),
-    "openai": ("OpenAI client", ["openai==3.76.1"]),
-    "ai_sdk": ("Vercel AI SDK", ["ai@7.1.27", "@ai-sdk/openai@4.0.145"]),
+    "openai": ("OpenAI client", ["openai==3.80.0"]),
+    "ai_sdk": ("Vercel AI SDK", ["ai@7.1.30", "@ai-sdk/openai@4.0.149"]),
 }
 # Turns off telemetry, remote tracing, version checks and downloads.
 OFFLINE = {
