@@ -1,6 +1,6 @@
 # The steps of .ci/run and .ci/release, and what each waits for. A step is a script in this folder and also runs alone.
 run := readme install-tools exported-types test python playground book web lint small-scores outside-data langgraph record promise baselines acceptance
-release := optimised slow-cases full-scores install samples small-module fuzz-briefly instructions library frameworks record-frameworks mutants rehearsals
+release := optimised frameworks record-frameworks slow-cases full-scores install samples small-module fuzz-briefly instructions library mutants rehearsals
 # .ci/run exports BROOKS_DATA wherever it finds other people's data.
 left-out := $(if $(BROOKS_DATA),,outside-data)
 
