@@ -1,6 +1,7 @@
 """A model on 127.0.0.1 that speaks OpenAI's and Google's APIs, and logs each call.
 
 It calls the tool `search` once if it is offered. Prompts name their request, as in "trip 2".
+The two calls of a request that carry the tool's result wait for each other. So they overlap on a slow machine too.
 """
 
 import json
@@ -35,6 +36,7 @@ class MockApi(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.calls: list[Call] = []
+        self.both_searched = threading.Barrier(2, timeout=120)
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
 
@@ -98,6 +100,8 @@ class Handler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         text = self.rfile.read(int(self.headers["Content-Length"])).decode()
         request, start = json.loads(text), time.monotonic()
+        if TOOL_RESULT in text:
+            self.server.both_searched.wait()
         time.sleep(SECONDS_PER_CALL)
         call = Call(
             request=int(re.findall(r"trip (\d+)", text)[-1]),
