@@ -8,9 +8,10 @@ use std::hint::black_box;
 use std::process::ExitCode;
 use std::time::Instant;
 
+use brooks::internal::recorder::RecordedProgram;
 use brooks::internal::replies::{Exchange, Provider, ReplyCollector, ReplyFile, Request, RunConditions};
-use brooks::internal::trace::recorder::RecordedProgram;
-use brooks::internal::trace::secrets::Secrets;
+use brooks::internal::secrets::Secrets;
+use brooks::internal::trace::import::response_usage;
 use serde_json::json;
 
 const PATH: &str = "/v1/chat/completions";
@@ -37,9 +38,9 @@ fn file(replies: usize, words: (usize, usize)) -> ReplyFile {
             "start": number, "duration_s": 1, "first_byte_s": 1, "status": 200, "path": PATH, "content_type": "",
             "request": request(number, words, "Monday"), "reply": "{}", "environment": {},
         });
-        Exchange::parse(SALT, message.to_string().as_bytes()).expect("a valid message")
+        Exchange::parse(SALT, message.to_string().as_bytes(), response_usage).expect("a valid message")
     });
-    let totals = RecordedProgram::from_events(&mut |_| Ok(())).expect("no events").totals();
+    let totals = RecordedProgram::from_events(response_usage, &mut |_| Ok(())).expect("no events").totals();
     let mut collector = ReplyCollector::new(SALT.to_owned(), &[], Secrets::default());
     collector.add_run(None, &totals, &[], exchanges.collect());
     let mut bytes = Vec::new();

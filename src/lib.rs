@@ -222,11 +222,11 @@ pub mod architecture {
 /// What the command, the Python package, the playground and the tests need. It can change in any version.
 #[doc(hidden)]
 pub mod internal {
-    pub use brooks_base::{engine, problem};
+    pub use brooks_base::{calls, engine, problem, secrets};
     pub use brooks_formats::{plan, table, trace};
     pub use brooks_laws::scaling;
     #[cfg(feature = "cli")]
-    pub use brooks_rehearsal::{clock, replies, stand_in};
+    pub use brooks_rehearsal::{recorder, replies};
     pub use brooks_sim::{architecture, record, simulation, team, workload};
     pub use brooks_study::{corpus, experiment, prediction, scenario};
 
@@ -245,11 +245,11 @@ pub mod internal {
     }
 }
 
-use brooks_base::{engine, problem};
+use brooks_base::{calls, engine, problem, secrets};
 use brooks_formats::{plan, table, trace};
 use brooks_laws::scaling;
 #[cfg(feature = "cli")]
-use brooks_rehearsal::{clock, replies, stand_in};
+use brooks_rehearsal::{clock, launch, recorder, replies, runner, stand_in};
 use brooks_sim::{record, simulation, spec, team, workload};
 use brooks_study::{corpus, experiment, prediction, scenario};
 

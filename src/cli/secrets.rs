@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use crate::trace::secrets::{LabelMask, Secrets};
+use crate::secrets::{LabelMask, Secrets};
 use crate::trace::workflow::RequestRecord;
 
 pub(super) fn in_environment() -> Secrets {

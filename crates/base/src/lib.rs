@@ -7,5 +7,7 @@
 #![allow(missing_docs, clippy::missing_errors_doc, reason = "CI requires docs for the items that `brooks` exports")]
 #![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests compare with the standard library"))]
 
+pub mod calls;
 pub mod engine;
 pub mod problem;
+pub mod secrets;

@@ -12,6 +12,6 @@ pub mod plan;
 pub mod table;
 pub mod trace;
 
-use brooks_base::{engine, problem};
+use brooks_base::{calls, engine, problem};
 use brooks_laws::scaling;
 use brooks_sim::{record, simulation, team, workload};

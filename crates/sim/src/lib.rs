@@ -15,5 +15,5 @@ pub mod spec;
 pub mod team;
 pub mod workload;
 
-use brooks_base::{engine, problem};
+use brooks_base::{calls, engine, problem};
 use brooks_laws::scaling;

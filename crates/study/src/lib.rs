@@ -24,7 +24,7 @@ pub mod experiment;
 pub mod prediction;
 pub mod scenario;
 
-use brooks_base::{engine, problem};
+use brooks_base::{engine, problem, secrets};
 use brooks_formats::{plan, table, trace};
 use brooks_laws::scaling;
 use brooks_sim::{architecture, record, simulation, spec, team, workload};

@@ -1,9 +1,10 @@
 //! Each provider's reply gives the same counts in a file of `brooks record` and in every importer that can hold it.
 
+use brooks::internal::recorder::RecordedProgram;
 use brooks::internal::scenario::PriceFile;
 use brooks::internal::trace::TraceStep;
+use brooks::internal::trace::import::response_usage;
 use brooks::internal::trace::read::{Memory, runs_of_scenario};
-use brooks::internal::trace::recorder::RecordedProgram;
 use serde_json::{Value, json};
 
 use crate::support::files::file;
@@ -142,7 +143,7 @@ fn recorded(case: &Case) -> String {
         "limits": {}, "body": 1,
         "request": hashes, "reply": hashes,
     }});
-    let program = RecordedProgram::from_events(&mut |sink| {
+    let program = RecordedProgram::from_events(response_usage, &mut |sink| {
         sink(event.to_string().as_bytes());
         Ok(())
     });

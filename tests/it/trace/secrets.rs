@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use brooks::internal::recorder::RecordedTotals;
 use brooks::internal::replies::{Exchange, ReplyCollector};
-use brooks::internal::trace::recorder::RecordedTotals;
-use brooks::internal::trace::secrets::{LabelMask, Secrets, is_mask_of};
+use brooks::internal::secrets::{LabelMask, Secrets, is_mask_of};
+use brooks::internal::trace::import::response_usage;
 use serde_json::{Value, json};
 
 const KEY: &str = "sk-proj-MADEUP0123456789abcdefghij";
@@ -16,7 +17,7 @@ fn stored(reply: &str, more: &Value) -> String {
         "content_type": "", "request": r#"{"model": "m", "messages": []}"#, "reply": reply, "environment": {},
     });
     message.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-    let exchange = Exchange::parse("salt", message.to_string().as_bytes()).unwrap();
+    let exchange = Exchange::parse("salt", message.to_string().as_bytes(), response_usage).unwrap();
 
     let mut collector = ReplyCollector::new("salt".to_owned(), &[], Secrets::default());
     collector.add_run(None, &RecordedTotals::default(), &[], vec![exchange]);

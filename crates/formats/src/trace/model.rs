@@ -6,6 +6,7 @@
 use compact_str::CompactString;
 use serde_json::{Map, Value};
 
+pub use crate::calls::Usage;
 use crate::engine::Time;
 use crate::team::AgentId;
 pub use crate::trace::names::{Extra, Name, Names};
@@ -185,19 +186,6 @@ pub struct More {
     pub extra: Extra,
 }
 
-/// Token counts of a call; `None` if missing in the source.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Usage {
-    /// Input tokens, including those read from the cache.
-    pub input: Option<u32>,
-    /// Output tokens.
-    pub output: Option<u32>,
-    /// Input tokens read from the cache.
-    pub cache_read: Option<u32>,
-    /// Input tokens written to the cache.
-    pub cache_write: Option<u32>,
-}
-
 /// A task event.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TaskNote {
@@ -235,21 +223,6 @@ pub struct TraceTest {
     pub end: Time,
     /// Additional keys.
     pub extra: Extra,
-}
-
-impl Usage {
-    /// Creates a usage from a source that counts cached tokens separately from `input`, by adding them to the input.
-    /// For example, an input of 10 and 90 tokens read from the cache give an input of 100. An unknown input stays
-    /// unknown.
-    pub fn beside_cache(
-        input: Option<u32>,
-        cache_read: Option<u32>,
-        cache_write: Option<u32>,
-        output: Option<u32>,
-    ) -> Usage {
-        let cached = cache_read.unwrap_or_default().saturating_add(cache_write.unwrap_or_default());
-        Usage { input: input.map(|tokens| tokens.saturating_add(cached)), output, cache_read, cache_write }
-    }
 }
 
 impl Trace {

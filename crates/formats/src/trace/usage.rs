@@ -2,9 +2,10 @@
 
 use std::ops::AddAssign;
 
-use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+pub(crate) use crate::calls::is_default;
+pub use crate::calls::{BillingDetails, ServiceTier};
 use crate::team::model_name;
 use crate::team::prices::{BilledTokens, ModelPrices, Prices};
 use crate::trace::model::{Trace, TraceStep, Usage};
@@ -32,82 +33,15 @@ const LOCAL: &str = "x.local";
 /// and size of prompt that `LiteLLM` 1.116.0 lists with such a price.
 const WRITE_12H_FACTOR: f64 = 2.5;
 
-/// How a call was served, as far as it changes the price.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ServiceTier {
-    #[default]
-    Standard,
-    /// Anthropic's fast mode, or another provider's priority tier.
-    Fast,
-    Flex,
-    Batch,
-    /// A tier that no price table lists, such as reserved capacity.
-    Other,
-    /// A server that the user runs, such as Ollama.
-    Local,
-    /// The fastest tier of Codex, for which price tables have no factor.
-    Ultrafast,
-}
-
-impl ServiceTier {
-    pub(crate) fn from_name(name: &str) -> ServiceTier {
-        match name.strip_prefix("on_demand_").unwrap_or(name) {
-            ""
-            | "auto"
-            | "default"
-            | "standard"
-            | "standard_only"
-            | "on_demand"
-            | "none"
-            | "null"
-            | "unspecified"
-            | "traffic_type_unspecified" => ServiceTier::Standard,
-            "fast" | "priority" => ServiceTier::Fast,
-            "ultrafast" => ServiceTier::Ultrafast,
-            "flex" => ServiceTier::Flex,
-            "batch" => ServiceTier::Batch,
-            _ => ServiceTier::Other,
-        }
+/// Returns the factor on a model's prices in a tier, or `None` if its table lists none.
+pub fn tier_factor(tier: ServiceTier, model: &ModelPrices) -> Option<f64> {
+    match tier {
+        ServiceTier::Standard | ServiceTier::Local => Some(1.0),
+        ServiceTier::Fast => model.terms.fast,
+        ServiceTier::Flex => model.terms.flex,
+        ServiceTier::Batch => model.terms.batch,
+        ServiceTier::Other | ServiceTier::Ultrafast => None,
     }
-
-    /// Returns the factor on a model's prices in this tier, or `None` if its table lists none.
-    pub fn factor(self, model: &ModelPrices) -> Option<f64> {
-        match self {
-            ServiceTier::Standard | ServiceTier::Local => Some(1.0),
-            ServiceTier::Fast => model.terms.fast,
-            ServiceTier::Flex => model.terms.flex,
-            ServiceTier::Batch => model.terms.batch,
-            ServiceTier::Other | ServiceTier::Ultrafast => None,
-        }
-    }
-}
-
-/// What the price of a call depends on besides its model and its [`Usage`]. The counts are parts of that usage.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct BillingDetails {
-    /// The tokens of the cache write that have a lifetime of one hour.
-    #[serde(skip_serializing_if = "is_default")]
-    pub cache_write_1h: u32,
-    #[serde(skip_serializing_if = "is_default")]
-    pub tier: ServiceTier,
-    /// The input tokens that are audio.
-    #[serde(skip_serializing_if = "is_default")]
-    pub audio_input: u32,
-    /// The output tokens that are audio.
-    #[serde(skip_serializing_if = "is_default")]
-    pub audio_output: u32,
-    /// The tokens of the cache write that have a lifetime of 12 hours.
-    #[serde(skip_serializing_if = "is_default")]
-    pub cache_write_12h: u32,
-    /// The output tokens that are reasoning.
-    #[serde(skip_serializing_if = "is_default")]
-    pub reasoning: u32,
-}
-
-pub(crate) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
-    *value == T::default()
 }
 
 /// Token usage by billing category. No token is in two fields.
@@ -192,7 +126,7 @@ impl TokenUsage {
         }
 
         let [audio_input, audio_output] = self.audio.map(u64::from);
-        let factor = self.tier.factor(model).unwrap_or(1.0);
+        let factor = tier_factor(self.tier, model).unwrap_or(1.0);
 
         let input_audio_share = share(audio_input, self.fresh_input);
         let output_audio_share = share(audio_output, self.output);

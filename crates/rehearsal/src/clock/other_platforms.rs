@@ -2,33 +2,33 @@
 
 use std::io::Result as IoResult;
 
-use super::{Contact, Findings, Setup};
+use super::{Findings, Setup};
 
 pub fn can_jump() -> bool {
     false
 }
 
-pub fn own_children() -> Vec<u32> {
-    Vec::new()
-}
-
-pub struct Judge;
+pub struct Judge(Setup);
 
 #[allow(clippy::unused_self, reason = "the methods are the same as on Linux")]
 impl Judge {
-    pub fn new(_: Setup) -> IoResult<Judge> {
-        Ok(Judge)
+    pub fn new(setup: Setup) -> IoResult<Judge> {
+        Ok(Judge(setup))
     }
 
     pub fn watch(&mut self, _program: u32) -> IoResult<()> {
         Ok(())
     }
 
-    pub fn contact(&self) -> Option<&Contact> {
-        None
+    pub fn must_stop(&self) -> bool {
+        false
+    }
+
+    pub fn is_inexact(&self) -> bool {
+        true
     }
 
     pub fn finish(self) -> Findings {
-        Findings::default()
+        Findings { seconds: self.0.clock.now(), ..Findings::default() }
     }
 }

@@ -4,8 +4,7 @@ use serde_json::{Value, json};
 
 use super::errors;
 use super::lenient::Document;
-use crate::trace::import::response_usage;
-use crate::trace::model::Usage;
+use crate::calls::{Usage, UsageReader};
 
 /// The keys under which an API repeats the request. Most belong to OpenAI's Responses API. Ollama's `context` and
 /// vLLM's `prompt_` keys hold the tokens of the prompt.
@@ -81,7 +80,7 @@ fn edit_document(text: &str, edit: &mut dyn FnMut(&mut Value)) -> Option<String>
 }
 
 /// Returns a reply without what it repeats of its request, and its token counts.
-pub(super) fn without_echo(body: &str) -> (String, Usage) {
+pub(super) fn without_echo(body: &str, read_usage: UsageReader) -> (String, Usage) {
     let mut usage = Usage::default();
     let body = edit_events(body, &mut |event| {
         // The fields of an event such as `response.custom_tool_call_input.done` are the model's output.
@@ -98,7 +97,7 @@ pub(super) fn without_echo(body: &str) -> (String, Usage) {
                 errors::blank_messages(reply);
             }
         }
-        add_usage(event, &mut usage);
+        add_usage(event, &mut usage, read_usage);
     });
     (body, usage)
 }
@@ -150,9 +149,9 @@ pub(super) fn without_prompt(body: &str, prompts: &[&str]) -> String {
 }
 
 /// Returns the token counts of a reply.
-pub(super) fn usage(body: &str) -> Usage {
+pub(super) fn usage(body: &str, read_usage: UsageReader) -> Usage {
     let mut usage = Usage::default();
-    edit_events(body, &mut |event| add_usage(event, &mut usage));
+    edit_events(body, &mut |event| add_usage(event, &mut usage, read_usage));
     usage
 }
 
@@ -163,10 +162,10 @@ pub(super) fn first_of(body: &str, find: fn(&Value) -> Option<&str>) -> Option<S
 }
 
 /// The counts in a stream are running totals, so the largest is kept.
-fn add_usage(event: &Value, total: &mut Usage) {
+fn add_usage(event: &Value, total: &mut Usage, read_usage: UsageReader) {
     let places = USAGE_PLACES.iter().filter(|place| !place.is_empty() || event.get("eval_count").is_some());
     if let Some(counts) = places.filter_map(|place| event.pointer(place)).find(|counts| counts.is_object()) {
-        let (usage, _) = response_usage(counts, event["model"].as_str().unwrap_or_default());
+        let (usage, _) = read_usage(counts, event["model"].as_str().unwrap_or_default());
         total.input = total.input.max(usage.input);
         total.output = total.output.max(usage.output);
         total.cache_read = total.cache_read.max(usage.cache_read);

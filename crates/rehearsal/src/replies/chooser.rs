@@ -5,7 +5,7 @@ use super::first_format;
 use super::mismatch::{Difference, Mismatch};
 use super::request::Request;
 use super::steps::chooser as by_step;
-use crate::trace::recorder::{RehearsedSteps, ReplyMatch};
+use crate::recorder::{RehearsedSteps, ReplyMatch};
 
 pub(super) enum Chooser {
     Phrases(first_format::Chooser),

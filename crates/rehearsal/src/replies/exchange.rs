@@ -15,9 +15,9 @@ use super::request::Request;
 use super::steps::collector::{RecordedRequest, StepCollector};
 use super::steps::recorded::StepPlace;
 use super::{body, dialect, errors, ids, masking, shape, unanswered};
-use crate::trace::model::Usage;
-use crate::trace::recorder::{CallPlace, Frame, RecordedTotals};
-use crate::trace::secrets::Secrets;
+use crate::calls::{Usage, UsageReader};
+use crate::recorder::{CallPlace, Frame, RecordedTotals};
+use crate::secrets::Secrets;
 
 /// Whether a call meets a rate limit depends on the size, so the stand-in decides that anew.
 const RATE_LIMITED: u16 = 429;
@@ -94,7 +94,7 @@ pub struct Exchange {
 
 impl Exchange {
     /// Reads the message of a hook. Returns `None` if there is no reply to keep, or the request cannot be read.
-    pub fn parse(salt: &str, message: &[u8]) -> Option<Exchange> {
+    pub fn parse(salt: &str, message: &[u8], read_usage: UsageReader) -> Option<Exchange> {
         let message: Message = serde_json::from_slice(message).ok()?;
         let is_error_in_stream = message.status == "error_in_stream";
         let is_unanswered = message.status.is_string() && !is_error_in_stream;
@@ -115,7 +115,7 @@ impl Exchange {
         let (mut body, usage) = if is_error {
             (errors::failure(&message.reply), Usage::default())
         } else {
-            body::without_echo(&message.reply)
+            body::without_echo(&message.reply, read_usage)
         };
         if request.body["echo"] == true {
             let prompt = &request.body["prompt"];

@@ -14,7 +14,7 @@ use super::pace::Pace;
 use super::prompt_cache::RecordedCache;
 use super::size::InputSize;
 use super::steps::recorded::{Step, StepPlace};
-use crate::trace::recorder::{LimitKind, starts_recording};
+use crate::recorder::{LimitKind, starts_recording};
 
 /// The version of the format.
 pub(super) const VERSION: u64 = 2;
@@ -229,6 +229,11 @@ impl ReplyFile {
 
     pub fn runs(&self) -> &[Run] {
         &self.header.runs
+    }
+
+    /// Returns the mean of the recorded times.
+    pub fn mean_call_seconds(&self) -> f64 {
+        self.replies.iter().map(|reply| reply.duration_s).sum::<f64>() / self.replies.len().max(1) as f64
     }
 
     /// Returns the position of each reply's run.

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::trace::maker::Maker;
-use crate::trace::recorder::LimitKind;
+use crate::calls::maker::Maker;
+use crate::recorder::LimitKind;
 
 const MINUTE_S: f64 = 60.0;
 

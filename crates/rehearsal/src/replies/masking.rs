@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 
 use super::body::edit_events;
-use crate::trace::secrets::Secrets;
+use crate::secrets::Secrets;
 
 /// These hold Base64, which can look like a key by chance, and which a client could not decode with a mask in it.
 const BINARY_KEYS: [&str; 2] = ["embedding", "b64_json"];

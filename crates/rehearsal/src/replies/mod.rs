@@ -8,6 +8,7 @@
 //! | remove a request's text from a reply, and keep the codes of an error | `body`, `errors`, `lenient` |
 //! | mask the secrets in a reply | `masking` |
 //! | write and read the file | `file` |
+//! | order the requests of one instant | `order` |
 //! | choose a reply, or say why there is none | `chooser`, `steps`, `first_format`, `mismatch` |
 //! | enforce rate limits | `limiter`, `dialect` |
 //! | follow the prompt cache | `prompt_cache`, `cache_habits` |
@@ -30,6 +31,7 @@ mod lenient;
 mod limiter;
 mod masking;
 mod mismatch;
+mod order;
 mod output;
 mod pace;
 mod playback;
@@ -51,6 +53,7 @@ pub use self::exchange::{Exchange, ReplyCollector};
 pub use self::file::{ReplyFile, ReplyFileError, Run, starts_replies};
 pub use self::limiter::TypedLimits;
 pub use self::mismatch::{Difference, Mismatch};
+pub use self::order::RequestOrder;
 pub use self::pace::Piece;
 pub use self::playback::{Fit, Playback};
 pub use self::provider::{Decision, Provider, RunConditions};

@@ -12,7 +12,7 @@ use super::pace::{Pace, Piece};
 use super::prompt_cache::CacheUse;
 use super::request::Request;
 use super::tokens::Recount;
-use crate::trace::model::Usage;
+use crate::calls::{Usage, UsageReader};
 
 /// How a reply differs from its recording when it answers one call.
 #[derive(Clone, Copy, Debug)]
@@ -36,7 +36,14 @@ pub struct Playback {
 
 impl Playback {
     /// Reads the reply's `line` of the file, and adds to the given `headers`. Returns `None` if the file has changed.
-    pub fn new(reply: &Reply, line: &[u8], request: &Request, fit: Fit, mut headers: Headers) -> Option<Playback> {
+    pub fn new(
+        reply: &Reply,
+        line: &[u8],
+        request: &Request,
+        fit: Fit,
+        mut headers: Headers,
+        read_usage: UsageReader,
+    ) -> Option<Playback> {
         let stored = serde_json::from_slice::<Reply>(line).ok().filter(|stored| stored.exact == reply.exact)?;
         dialect::add_recorded(&mut headers, stored.headers);
         if !reply.content_type.is_empty() {
@@ -47,7 +54,7 @@ impl Playback {
         let is_other_request = request.exact != reply.exact || request.link.previous.is_some();
         let has_other_tokens = fit.input_tokens != reply.input_tokens || fit.cache_use.is_some();
         if is_other_request || fit.reused_in.is_some() || has_other_tokens {
-            body = fitted(&body, request, fit, reply);
+            body = fitted(&body, request, fit, reply, read_usage);
         }
         let id = if request.link.can_be_continued() { body::first_of(&body, ids::reply_id) } else { None };
 
@@ -56,10 +63,10 @@ impl Playback {
     }
 }
 
-fn fitted(body: &str, request: &Request, fit: Fit, reply: &Reply) -> String {
+fn fitted(body: &str, request: &Request, fit: Fit, reply: &Reply, read_usage: UsageReader) -> String {
     let may_change_writes = fit.input_tokens < reply.input_tokens || fit.cache_use.is_some();
     let recorded = Usage { input: Some(reply.input_tokens), cache_read: Some(reply.cached_tokens), ..Usage::default() };
-    let recorded = if may_change_writes { body::usage(body) } else { recorded };
+    let recorded = if may_change_writes { body::usage(body, read_usage) } else { recorded };
     let recount = Recount::new(recorded, fit.input_tokens, fit.cache_use, &request.body);
 
     body::edit_events(body, &mut |event| {

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use brooks_formats::trace::import::response_usage;
 use serde_json::{Value, json};
 
 use super::{Decision, Exchange, Playback, Provider, ReplyCollector, ReplyFile, Request, RunConditions};
-use crate::trace::recorder::{LimitKind, RecordedTotals};
-use crate::trace::secrets::Secrets;
+use crate::recorder::{LimitKind, RecordedTotals};
+use crate::secrets::Secrets;
 
 const CHAT: &str = "/v1/chat/completions";
 const MESSAGES: &str = "/v1/messages";
@@ -60,7 +61,7 @@ impl StandIn {
         let exchanges = calls.iter().map(|call| {
             let mut message = call.clone();
             message["path"] = path.into();
-            Exchange::parse(SALT, message.to_string().as_bytes()).unwrap()
+            Exchange::parse(SALT, message.to_string().as_bytes(), response_usage).unwrap()
         });
         let mut collector = ReplyCollector::new(SALT.to_owned(), &[], Secrets::default());
         collector.add_run(Some(1), &totals, &[], exchanges.collect());
@@ -82,7 +83,7 @@ impl StandIn {
         let (request, Decision::Reply { position, fit, headers, .. }) = self.decide(body) else { panic!("no reply") };
         let reply = &self.file.replies()[position];
         let line = &self.text[reply.line.start as usize..reply.line.end as usize];
-        let playback = Playback::new(reply, line.as_bytes(), &request, fit, headers).unwrap();
+        let playback = Playback::new(reply, line.as_bytes(), &request, fit, headers, response_usage).unwrap();
         self.provider.remember(&request, fit, &playback);
         playback
     }
@@ -208,7 +209,7 @@ fn reads_and_writes(mut stand_in: StandIn, at_once: usize, request: fn(usize) ->
     let mut counts = (0, 0);
     for number in 0..12 {
         stand_in.now_s = 2.0 * (number / at_once) as f64;
-        let usage = super::body::usage(&stand_in.json(&request(number)).to_string());
+        let usage = super::body::usage(&stand_in.json(&request(number)).to_string(), response_usage);
         assert!(usage.input.unwrap().abs_diff(2_009) < 9, "{usage:?}");
         counts.0 += usize::from(usage.cache_read == Some(2_000));
         counts.1 += usize::from(usage.cache_write == Some(2_000));

@@ -1,6 +1,6 @@
 //! Decides how the stand-in answers each call of one run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::cache_habits::CacheHabits;
 use super::chains::{Chains, History};
@@ -9,11 +9,12 @@ use super::dialect::Dialect;
 use super::file::{ReplyFile, Run};
 use super::limiter::{Demand, Limiter, TypedLimits};
 use super::mismatch::Mismatch;
+use super::order::RequestOrder;
 use super::playback::{Fit, Playback};
 use super::prompt_cache::PromptCache;
 use super::request::Request;
 use super::tokens::TokenRates;
-use crate::trace::recorder::{RehearsedSteps, ReplyMatch};
+use crate::recorder::{RehearsedSteps, ReplyMatch};
 
 /// A program that makes this many times the recorded calls is probably in a loop that no recorded reply ends.
 const MAX_CALLS_PER_REPLY: usize = 100;
@@ -66,6 +67,8 @@ impl RunConditions {
 /// The state of the provider that the stand-in plays.
 pub struct Provider {
     chooser: Chooser,
+    /// The hashes of the recorded prompts. Format 1 has only those of whole requests.
+    recorded: BTreeSet<u64>,
     /// The limiter of all models, which replaces the stated ones.
     typed: Option<Limiter>,
     stated: BTreeMap<String, Limiter>,
@@ -87,6 +90,7 @@ impl Provider {
         let stated = file.header.limits.iter().map(|(model, limits)| (model.clone(), Limiter::per_minute(limits)));
         Provider {
             chooser: Chooser::new(file, conditions.size, conditions.seed),
+            recorded: file.replies.iter().flat_map(|reply| [reply.place.prompt, reply.exact]).collect(),
             typed: conditions.limits.clone().map(|typed| typed.0),
             call_time: conditions.call_time,
             stated: stated.collect(),
@@ -105,6 +109,12 @@ impl Provider {
     #[must_use]
     pub fn starting_at(self, start_date_s: f64) -> Provider {
         Provider { start_date_s, ..self }
+    }
+
+    /// Returns the place of a request among those that arrive at the same instant.
+    pub fn order(&self, request: &Request) -> RequestOrder {
+        let is_recorded = self.recorded.contains(&request.prompt.whole) || self.recorded.contains(&request.exact);
+        RequestOrder::new(request, is_recorded)
     }
 
     /// Decides on a call that arrives `now_s` seconds into the run. `file` is the one given to [`Provider::new`].

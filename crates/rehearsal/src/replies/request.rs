@@ -10,7 +10,7 @@ use super::prompt::Prompt;
 use super::prompt_cache::Prefixes;
 use super::shape::{self, Shape};
 use super::size::InputSize;
-use crate::trace::recorder::Frame;
+use crate::recorder::Frame;
 
 /// A call to a model. It has the whole text of the request, and so is never stored.
 pub struct Request {

@@ -1,9 +1,10 @@
+use brooks_formats::trace::import::response_usage;
 use serde_json::{Value, json};
 
 use super::{Decision, Exchange, Playback, Provider, ReplyCollector, ReplyFile, Request, RunConditions, TypedLimits};
-use crate::trace::recorder::ReplyMatch::{Borrowed, Exact, Similar};
-use crate::trace::recorder::{CallPlace, LimitKind, RecordedProgram, ReplyMatch};
-use crate::trace::secrets::Secrets;
+use crate::recorder::ReplyMatch::{Borrowed, Exact, Similar};
+use crate::recorder::{CallPlace, LimitKind, RecordedProgram, ReplyMatch};
+use crate::secrets::Secrets;
 
 const CHAT: &str = "/v1/chat/completions";
 pub(super) const SALT: &str = "salt";
@@ -43,7 +44,7 @@ impl Rehearsal {
         limits: &[(LimitKind, u64)],
         typed: Option<TypedLimits>,
     ) -> Rehearsal {
-        let mut totals = RecordedProgram::from_events(&mut |_| Ok(())).unwrap().totals();
+        let mut totals = RecordedProgram::from_events(response_usage, &mut |_| Ok(())).unwrap().totals();
         totals.limits.insert("m".to_owned(), limits.iter().copied().collect());
         let mut collector = ReplyCollector::new(SALT.to_owned(), &["OPENAI_API_KEY"], Secrets::default());
         for (size, calls) in runs {
@@ -51,7 +52,7 @@ impl Rehearsal {
             let mut places = Vec::new();
             for (number, call) in calls.iter().enumerate() {
                 let message = with(call.clone(), "start", json!(number));
-                exchanges.extend(Exchange::parse(SALT, message.to_string().as_bytes()));
+                exchanges.extend(Exchange::parse(SALT, message.to_string().as_bytes(), response_usage));
                 places.push(CallPlace {
                     start: number as f64,
                     duration_s: call["duration_s"].as_f64().unwrap(),
@@ -85,7 +86,8 @@ impl Rehearsal {
         let Decision::Reply { position, fit, .. } = self.decide(request, 0.0) else { panic!("there is no reply") };
         let reply = &self.file.replies()[position];
         let line = &self.text[reply.line.start as usize..reply.line.end as usize];
-        let playback = Playback::new(reply, line.as_bytes(), &parsed(request), fit, Vec::new()).unwrap();
+        let playback =
+            Playback::new(reply, line.as_bytes(), &parsed(request), fit, Vec::new(), response_usage).unwrap();
         playback.pieces.into_iter().map(|piece| piece.text).collect()
     }
 

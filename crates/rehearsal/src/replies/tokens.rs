@@ -14,7 +14,7 @@ use super::prompt_cache::CacheUse;
 use super::request::Request;
 use super::shape::objects;
 use super::size::{BYTES_PER_TOKEN, InputSize};
-use crate::trace::model::Usage;
+use crate::calls::Usage;
 
 /// From indented prose to hexadecimal numbers. Any other measured rate includes tokens that are not text.
 const PLAUSIBLE_TOKENS_PER_BYTE: RangeInclusive<f64> = 0.125..=0.6;

@@ -12,4 +12,4 @@ pub mod local_server;
 mod server;
 pub mod wire;
 
-pub use self::server::{Fault, Replies, StandIn};
+pub use self::server::{Replies, StandIn, Stop};

@@ -10,14 +10,16 @@ use serde_json::json;
 
 use super::local_server::{LocalServer, Session};
 use super::wire::{self, Response};
+use crate::calls::UsageReader;
 use crate::clock::Clock;
+use crate::recorder::{Frame, RehearsedSteps};
 use crate::replies::{Decision, Fit, Mismatch, Playback, Provider, ReplyFile, Request, Run, RunConditions};
-use crate::trace::recorder::{Frame, RehearsedSteps};
 
 /// An open file of replies, from which each body is read when it is needed.
 pub struct Replies {
     pub index: ReplyFile,
     pub file: Mutex<File>,
+    pub read_usage: UsageReader,
 }
 
 impl Replies {
@@ -32,7 +34,7 @@ impl Replies {
 
 /// A reason to stop the program, which might otherwise retry or wait for ever.
 #[derive(Clone)]
-pub enum Fault {
+pub enum Stop {
     NoReply(Mismatch),
     UnreadableRequest,
     TooManyCalls { limit: usize },
@@ -51,23 +53,23 @@ struct State {
     note_address: Box<dyn Fn(&str) + Send + Sync>,
     call_time: f64,
     clock: Clock,
-    first_fault: OnceLock<Fault>,
+    first_stop: OnceLock<Stop>,
 }
 
 impl StandIn {
     pub fn start(
         replies: &Arc<Replies>,
         conditions: &RunConditions,
+        clock: Clock,
         note_address: impl Fn(&str) + Send + Sync + 'static,
     ) -> IoResult<StandIn> {
-        let clock = Clock::default();
         let state = Arc::new(State {
             replies: Arc::clone(replies),
-            provider: Mutex::new(Provider::new(&replies.index, conditions).starting_at(clock.date())),
+            provider: Mutex::new(Provider::new(&replies.index, conditions).starting_at(clock.start_date())),
             call_time: conditions.call_time,
             note_address: Box::new(note_address),
             clock,
-            first_fault: OnceLock::new(),
+            first_stop: OnceLock::new(),
         });
         let shared = Arc::clone(&state);
         let server = LocalServer::start(move |stream, session| shared.serve(stream, session))?;
@@ -95,8 +97,14 @@ impl StandIn {
         self.state.provider().repeated_run(&self.state.replies.index)
     }
 
-    pub fn fault(&self) -> Option<Fault> {
-        self.state.first_fault.get().cloned()
+    pub fn stop(&self) -> Option<Stop> {
+        self.state.first_stop.get().cloned()
+    }
+}
+
+impl Drop for StandIn {
+    fn drop(&mut self) {
+        self.state.clock.end();
     }
 }
 
@@ -131,10 +139,12 @@ impl State {
     fn answer(&self, path: &str, code: &str, body: &[u8], arrived: f64, out: &mut dyn Write) -> IoResult<()> {
         let index = &self.replies.index;
         let Some(mut request) = Request::new(index.salt(), path, body) else {
-            return self.fail(Fault::UnreadableRequest, out);
+            return self.fail(Stop::UnreadableRequest, out);
         };
         request.code = call_path(code).unwrap_or_default();
 
+        let order = self.provider().order(&request);
+        self.clock.wait_for_turn(order);
         let decision = self.provider().decide(index, &mut request, arrived);
         match decision {
             Decision::Reply { position, matched, fit, mut headers } => {
@@ -144,10 +154,12 @@ impl State {
             Decision::RateLimited { wait_s, body, mut headers } => {
                 headers.push(json_header());
                 headers.push(("retry-after".to_owned(), wait_s.ceil().to_string()));
+                // A refusal takes no time, but is an event like any reply.
+                self.clock.sleep_until(arrived);
                 Response { status: 429, headers, body }.send(out)
             }
-            Decision::NoReply(mismatch) => self.fail(Fault::NoReply(mismatch), out),
-            Decision::TooManyCalls { limit } => self.fail(Fault::TooManyCalls { limit }, out),
+            Decision::NoReply(mismatch) => self.fail(Stop::NoReply(mismatch), out),
+            Decision::TooManyCalls { limit } => self.fail(Stop::TooManyCalls { limit }, out),
         }
     }
 
@@ -163,8 +175,8 @@ impl State {
     ) -> IoResult<()> {
         let reply = &self.replies.index.replies()[position];
         let line = self.replies.read(&reply.line).unwrap_or_default();
-        let Some(playback) = Playback::new(reply, &line, request, fit, headers) else {
-            return self.fail(Fault::FileChanged, out);
+        let Some(playback) = Playback::new(reply, &line, request, fit, headers, self.replies.read_usage) else {
+            return self.fail(Stop::FileChanged, out);
         };
         self.provider().remember(request, fit, &playback);
 
@@ -173,8 +185,8 @@ impl State {
             .send_in_pieces(playback.pieces, out, &|seconds| self.clock.sleep_until(arrived + seconds * self.call_time))
     }
 
-    fn fail(&self, fault: Fault, out: &mut dyn Write) -> IoResult<()> {
-        let _ = self.first_fault.set(fault);
+    fn fail(&self, stop: Stop, out: &mut dyn Write) -> IoResult<()> {
+        let _ = self.first_stop.set(stop);
         refusal(400, "The rehearsal has no reply for this call.").send(out)
     }
 }

@@ -21,7 +21,6 @@ pub mod local_state;
 pub mod mail;
 pub mod mechanisms;
 pub mod message;
-pub mod model_name;
 pub mod network;
 pub mod outbox;
 pub mod prices;
@@ -39,6 +38,7 @@ pub mod tool_loop;
 pub mod topology;
 pub mod view;
 
+pub use crate::calls::model_name;
 pub use action::{Action, ArrivalRule, AssignmentRule, Claims, Reports, WaitFor};
 pub use agent::{Agent, AgentId, Role, common_files};
 pub use agent_model::AgentModel;

@@ -1,5 +1,6 @@
 //! Provider of the models as a scenario describes it: errors, rate limits, retries.
 
+pub use crate::calls::CountedTokens;
 use crate::engine::{Dist, Time};
 use crate::team::model_name;
 use crate::workload::{Script, ScriptStep};
@@ -118,45 +119,6 @@ pub enum CountedUse {
     Requests,
     /// Tokens. By default these are the output tokens, and the input tokens that are not read from the prompt cache.
     Tokens,
-}
-
-/// The tokens of a call that a limit counts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
-pub struct CountedTokens {
-    /// Input that is not read from the prompt cache. Cache writes are part of it.
-    pub input: bool,
-    /// Input that is read from the prompt cache.
-    pub cached: bool,
-    /// Output tokens.
-    pub output: bool,
-    /// A call counts as at least its `max_tokens`.
-    pub max_tokens: bool,
-}
-
-impl CountedTokens {
-    /// What [`CountedUse::Tokens`] counts unless the scenario says otherwise.
-    pub const DEFAULT: CountedTokens = CountedTokens { input: true, cached: false, output: true, max_tokens: false };
-
-    /// Returns how many tokens of a call count. `input` includes `cached`.
-    pub fn count(self, input: u32, cached: u32, output: u32) -> u64 {
-        let mut total = 0;
-        if self.input {
-            total += u64::from(input.saturating_sub(cached));
-        }
-        if self.cached {
-            total += u64::from(cached);
-        }
-        if self.output {
-            total += u64::from(output);
-        }
-        total
-    }
-
-    /// Returns the minimum number of tokens that are counted for a step of a workflow.
-    pub fn reserved(self, step: &ScriptStep) -> u64 {
-        if self.max_tokens { step.max_tokens.into() } else { 0 }
-    }
 }
 
 /// Says which tokens each allowance counts. Only the allowances that differ from [`CountedTokens::DEFAULT`] are stored.

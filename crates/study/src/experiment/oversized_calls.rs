@@ -87,7 +87,7 @@ fn largest_scripted_call(spec: &Spec<'_>, limit: &RateLimit, counted: CountedTok
     let calls = script.steps.iter().zip(spec.graph.tasks()).filter(|(step, _)| applies(step));
     let sizes = calls.map(|(step, task)| {
         let cost = task.recorded.unwrap_or_default();
-        counted.count(cost.input_tokens, step.cache_read, cost.output_tokens).max(counted.reserved(step))
+        counted.count(cost.input_tokens, step.cache_read, cost.output_tokens).max(counted.reserved(step.max_tokens))
     });
     sizes.max()
 }

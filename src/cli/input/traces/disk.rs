@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use crate::cli::atomic_file::UNFINISHED;
 use crate::cli::input::{examples, regular_file};
+use crate::recorder::starts_recording;
 use crate::trace::read::{Entry, Source};
-use crate::trace::recorder::starts_recording;
 
 /// The files of this machine, and the built-in examples.
 #[derive(Default)]

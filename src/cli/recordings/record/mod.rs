@@ -1,31 +1,29 @@
 //! `brooks record`: runs a program with hooks in its HTTP libraries, and writes its model calls to a file.
 //!
-//! The hooks for Python and Node are in `hooks`. `trace::recorder` turns their events into the file. `brooks rehearse`
-//! shares the hooks, and the modules that are visible to it.
+//! `crate::launch` runs the program, and `crate::recorder` turns the events of its hooks into the file.
 
-mod child;
-pub(super) mod hook_folder;
-pub(super) mod launch;
+pub(super) mod launching;
 pub(super) mod output;
-pub(super) mod replies;
 mod reply_files;
+pub(super) mod sizes;
 mod steps;
 pub(super) mod summary;
 
 use std::ffi::OsString;
 use std::io::{Error, ErrorKind};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use self::child::Launcher;
-use self::hook_folder::HookFolder;
-use self::launch::{RunClock, Sizes};
+use self::launching::CATALOGUE;
 use self::output::{CALLS, OutputFile, shown};
-use self::replies::ReplyReceiver;
 use self::reply_files::ReplyFiles;
+use self::sizes::Sizes;
 use crate::cli::exit_code;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::launch::child::{self, Launcher};
+use crate::launch::command::{RunClock, command_at, program_digest};
+use crate::launch::{HookFolder, LaunchError, ReplyReceiver};
+use crate::recorder::{RecordedProgram, RecordedTotals, StepNames};
 use crate::replies::Exchange;
-use crate::trace::recorder::{RecordedProgram, RecordedTotals, StepNames};
 
 /// The exit codes with which a shell reports a command that it cannot run, or cannot find.
 const CANNOT_RUN: u8 = 126;
@@ -209,35 +207,38 @@ impl Recording<'_> {
 
     fn run(&mut self, size: Option<u32>) -> Result<Run, Failure> {
         let folder = HookFolder::create()?;
-        let mut command = launch::command_at(&self.args.words, size);
+        let mut command = command_at(&self.args.words, size);
         folder.add_hooks_to(&mut command)?;
-        let receiver = self.replies.as_ref().map(|replies| ReplyReceiver::start(replies.salt(), &mut command));
+        let receiver = self
+            .replies
+            .as_ref()
+            .map(|replies| ReplyReceiver::start(replies.salt(), CATALOGUE.read_usage, &mut command));
         let receiver = receiver.transpose()?;
 
         let clock = RunClock::start();
         match self.launcher.run(&mut command, folder.path()) {
             Ok(code) => *self.program_code = code,
             Err(error) => {
-                let program = Path::new(command.get_program());
+                let program = PathBuf::from(command.get_program());
                 let is_missing = error.kind() == ErrorKind::NotFound && !program.is_file();
                 *self.program_code = i32::from(if is_missing { NOT_FOUND } else { CANNOT_RUN });
-                return Err(launch::cannot_start(program, &error));
+                return Err(LaunchError::CannotStart { program, error }.into());
             }
         }
         // A cut run gets no size, so that it never counts as a fast run.
         let is_cut = *self.program_code != 0 || child::is_interrupted();
         let mut label = clock.stop(if is_cut { None } else { size });
-        label.program = label.size.map(|size| launch::program_digest(&self.args.words, size).value());
+        label.program = label.size.map(|size| program_digest(&self.args.words, size).value());
         label.exit_code = *self.program_code;
         label.is_interrupted = child::is_interrupted();
 
         let exchanges = receiver.map_or_default(ReplyReceiver::finish);
-        let mut calls = match folder.read() {
+        let mut calls = match folder.read(CATALOGUE) {
             Ok(calls) => calls,
             Err(failure) => {
                 let is_cut = true;
                 self.save_replies(None, None, exchanges, is_cut)?;
-                return Err(failure);
+                return Err(failure.into());
             }
         };
         calls.label = Some(label);

@@ -9,9 +9,9 @@ use std::time::SystemTime;
 use crate::cli::atomic_file::{self, AtomicFile, UNFINISHED};
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::problem::{one_line, plural};
+use crate::recorder::starts_recording;
 use crate::replies::{ReplyFile, starts_replies};
 use crate::stand_in::local_server::random_name;
-use crate::trace::recorder::starts_recording;
 
 /// The first row of a recording quotes no other, so it is much shorter than this.
 const HEAD_BYTES: u64 = 4096;

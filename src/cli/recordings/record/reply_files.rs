@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use super::output::{self, OutputFile, REPLIES};
-use super::replies::KEY_VARIABLES;
 use super::summary;
 use crate::cli::secrets;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::launch::KEY_VARIABLES;
+use crate::recorder::{CallPlace, RecordedTotals};
 use crate::replies::{Exchange, ReplyCollector};
 use crate::stand_in::local_server::random_name;
-use crate::trace::recorder::{CallPlace, RecordedTotals};
 
 pub(super) struct ReplyFiles {
     /// The file of `--replies`.

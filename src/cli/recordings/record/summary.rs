@@ -10,10 +10,10 @@ use crate::cli::input::prices::Billing;
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{Console, Failure, shell_os_word};
 use crate::problem::{Note, listed, one_line, plural};
+use crate::recorder::{HookReport, LimitKind, LossCause, OtherLimit, RecordedTotals, UnrecordedApi};
 use crate::report::render::number;
 use crate::report::wording::ledger::counted;
 use crate::trace::Bill;
-use crate::trace::recorder::{HookReport, LimitKind, LossCause, OtherLimit, RecordedTotals, UnrecordedApi};
 
 pub(in crate::cli) const NOT_LOADED: &str = "\
 No Python or Node process loaded the recorder. It cannot record other programs, such as curl, nor

@@ -1,171 +1,82 @@
-//! Why the run at a size cannot be trusted, and so gets no row, and the warnings on a run that may get one.
+//! Says why a run has no result.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::{Display, Write as _};
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
 
-use super::combination::Combination;
 use super::no_reply;
-use super::proxy::Refusals;
+use crate::cli::recordings::record::output::shown;
 use crate::cli::recordings::record::summary;
-use crate::problem::{Note, first_few, one_line, plural};
+use crate::clock::Place;
+use crate::problem::{first_few, one_line, plural};
 use crate::replies::ReplyFile;
 use crate::report::render::number;
-use crate::stand_in::Fault;
-use crate::trace::recorder::RecordedProgram;
+use crate::runner::{Combination, Distrust};
+use crate::stand_in::Stop;
 
-/// A run is suspect if the recording made more than this many times its calls.
-const MAX_RECORDED_PER_CALL: usize = 10;
 const MAX_NAMED_HOSTS: usize = 3;
-/// Replies are late if they take this share longer than planned, and this many seconds longer on average.
-const LATE_SHARE: f64 = 0.15;
-const LATE_SECONDS: f64 = 0.1;
-/// Frameworks send usage statistics and traces to these domains in the background, and go on if that fails.
-const TELEMETRY_DOMAINS: [&str; 12] = [
-    "telemetry.crewai.com",
-    "smith.langchain.com",
-    "langfuse.com",
-    "logfire.pydantic.dev",
-    "logfire-us.pydantic.dev",
-    "logfire-eu.pydantic.dev",
-    "os-api.agno.com",
-    "agentops.ai",
-    "posthog.com",
-    "sentry.io",
-    "segment.io",
-    "scarf.sh",
-];
+const MAX_NAMED_PLACES: usize = 5;
 
 const CACHE: &str = "If the program has a cache or resumes from its own files, clear them before each size with \
     --prepare COMMAND.";
 const STOPPED: &str = "Its calls may have reached the provider, so the rehearsal stops here.";
 
-pub(super) enum Distrust {
-    Stopped(Fault),
-    PreparationFailed {
-        code: i32,
-        last_lines: Vec<String>,
-    },
-    ProgramFailed {
-        code: i32,
-        last_lines: Vec<String>,
-        rate_limited: usize,
-    },
-    /// No process has loaded a hook. The exit code is that of a failure.
-    NoHook {
-        code: Option<i32>,
-        last_lines: Vec<String>,
-    },
-    /// The program tried to reach a model at these hosts, in a way that the stand-in cannot answer.
-    RefusedModel(BTreeSet<String>),
-    /// Tools could not reach these hosts, so their time and their results are missing.
-    RefusedTools(BTreeMap<String, usize>),
-    /// The hooks could not write all calls, so the run would look faster and cheaper than it was.
-    LostCalls,
-    /// These calls were answered by something other than the stand-in.
-    NotRedirected(usize),
-    NoCalls,
-    FewCalls {
-        made: usize,
-        recorded: usize,
-    },
-}
-
-impl Distrust {
-    /// Looks for signs that calls have bypassed the stand-in, however the run has ended.
-    pub(super) fn of_escape(calls: &RecordedProgram, code: Option<i32>, last_lines: &[String]) -> Option<Distrust> {
-        if !calls.hooks.is_loaded && calls.hooks.loss.is_none() {
-            return Some(Distrust::NoHook { code: code.filter(|&code| code != 0), last_lines: last_lines.to_vec() });
+pub(super) fn describe(distrust: &Distrust, run: &Combination, file: &ReplyFile) -> String {
+    let reason = match distrust {
+        Distrust::Stopped(stop) => describe_stop(stop, run.size(), file),
+        Distrust::Stalled { quiet_seconds, places } => describe_stall(*quiet_seconds, places),
+        Distrust::PreparationFailed { code, last_lines } => {
+            format!("the command of --prepare failed with exit code {code}.{}", quoted(last_lines))
         }
-        let answers = calls.unrehearsed_answers();
-        (answers > 0).then_some(Distrust::NotRedirected(answers))
-    }
-
-    /// Takes the refused connections that may have changed the run out of `refusals`.
-    pub(super) fn of_refusals(refusals: &mut Refusals, file: &ReplyFile) -> Option<Distrust> {
-        let tools = refusals.others.extract_if(.., |host, _| !is_telemetry(host) && !file.was_unreachable(host));
-        let tools: BTreeMap<String, usize> = tools.collect();
-        (!tools.is_empty()).then_some(Distrust::RefusedTools(tools))
-    }
-
-    /// Returns true if another run could cost money.
-    pub(super) fn may_have_reached_provider(&self) -> bool {
-        matches!(self, Distrust::NoHook { .. } | Distrust::NotRedirected(_))
-    }
-
-    /// Judges a run that has ended successfully, in which the stand-in has answered `made` calls.
-    pub(super) fn of_calls(calls: &RecordedProgram, made: usize, file: &ReplyFile, size: u32) -> Option<Distrust> {
-        if calls.hooks.loss.is_some() {
-            return Some(Distrust::LostCalls);
+        Distrust::ProgramFailed { code, last_lines, rate_limited } => {
+            let limit = match *rate_limited {
+                0 => String::new(),
+                calls => format!(", after {} met the rate limit", plural(calls, "call")),
+            };
+            format!("the program failed with exit code {code}{limit}.{}", quoted(last_lines))
         }
-        if calls.is_empty() || made == 0 {
-            return Some(Distrust::NoCalls);
+        Distrust::NoHook { code, last_lines } => {
+            let failure = code.map(|code| format!("\nIt failed with exit code {code}.{}", quoted(last_lines)));
+            let failure = failure.unwrap_or_default();
+            format!("the program ran without the hook. {STOPPED}{failure}\n{}", summary::NOT_LOADED)
         }
-        let recorded = file.fewest_calls_up_to(size)?;
-        (made * MAX_RECORDED_PER_CALL < recorded).then_some(Distrust::FewCalls { made, recorded })
-    }
-
-    pub(super) fn describe(&self, run: &Combination, file: &ReplyFile) -> String {
-        let reason = match self {
-            Distrust::Stopped(fault) => describe_fault(fault, run.size(), file),
-            Distrust::PreparationFailed { code, last_lines } => {
-                format!("the command of --prepare failed with exit code {code}.{}", quoted(last_lines))
-            }
-            Distrust::ProgramFailed { code, last_lines, rate_limited } => {
-                let limit = match *rate_limited {
-                    0 => String::new(),
-                    calls => format!(", after {} met the rate limit", plural(calls, "call")),
-                };
-                format!("the program failed with exit code {code}{limit}.{}", quoted(last_lines))
-            }
-            Distrust::NoHook { code, last_lines } => {
-                let failure = code.map(|code| format!("\nIt failed with exit code {code}.{}", quoted(last_lines)));
-                let failure = failure.unwrap_or_default();
-                format!("the program ran without the hook. {STOPPED}{failure}\n{}", summary::NOT_LOADED)
-            }
-            Distrust::RefusedModel(hosts) => format!(
-                "brooks refused a request to a model provider, {}. It came from a client without the hook, such as \
+        Distrust::RefusedModel(hosts) => format!(
+            "brooks refused a request to a model provider, {}. It came from a client without the hook, such as \
                  curl or python -I, or was of a kind that is not recorded, such as for images or a list of models.",
-                first_hosts(hosts.iter())
-            ),
-            Distrust::RefusedTools(hosts) => format!(
-                "brooks refused {} to {}, so the program may have skipped work. If its tools need the network, add \
+            first_hosts(hosts.iter())
+        ),
+        Distrust::RefusedTools(hosts) => format!(
+            "brooks refused {} to {}, so the program may have skipped work. If its tools need the network, add \
                  --allow-network.",
-                plural(hosts.values().sum::<usize>(), "connection"),
-                first_hosts(hosts.keys())
-            ),
-            Distrust::NotRedirected(calls) => format!(
-                "{} of the program could not be redirected, and got a reply from elsewhere. {STOPPED}",
-                plural(*calls, "call")
-            ),
-            Distrust::LostCalls => "some calls could not be recorded.".to_owned(),
-            Distrust::NoCalls => format!(
-                "the hook saw no model call. {CACHE} Calls of a process without the hook may have reached the \
+            plural(hosts.values().sum::<usize>(), "connection"),
+            first_hosts(hosts.keys())
+        ),
+        Distrust::NotRedirected(calls) => format!(
+            "{} of the program could not be redirected, and got a reply from elsewhere. {STOPPED}",
+            plural(*calls, "call")
+        ),
+        Distrust::LostCalls => "some calls could not be recorded.".to_owned(),
+        Distrust::NoCalls => format!(
+            "the hook saw no model call. {CACHE} Calls of a process without the hook may have reached the \
                  provider."
-            ),
-            Distrust::FewCalls { made, recorded } => {
-                format!("the program made only {}, and the recording has {recorded}. {CACHE}", plural(*made, "call"))
-            }
-        };
-        format!("No result at {run}: {reason}")
-    }
+        ),
+        Distrust::FewCalls { made, recorded } => {
+            format!("the program made only {}, and the recording has {recorded}. {CACHE}", plural(*made, "call"))
+        }
+    };
+    format!("No result at {run}: {reason}")
 }
 
-fn is_telemetry(host: &str) -> bool {
-    let mut subdomains = TELEMETRY_DOMAINS.iter().filter_map(|domain| host.strip_suffix(domain));
-    subdomains.any(|subdomain| subdomain.is_empty() || subdomain.ends_with('.'))
-}
-
-fn describe_fault(fault: &Fault, size: u32, file: &ReplyFile) -> String {
-    match fault {
-        Fault::NoReply(mismatch) => no_reply::describe(mismatch, size, file),
-        Fault::UnreadableRequest => {
+fn describe_stop(stop: &Stop, size: u32, file: &ReplyFile) -> String {
+    match stop {
+        Stop::NoReply(mismatch) => no_reply::describe(mismatch, size, file),
+        Stop::UnreadableRequest => {
             "there is no reply for a call whose body is not JSON, because --replies cannot keep such calls.".to_owned()
         }
-        Fault::TooManyCalls { limit } => format!(
+        Stop::TooManyCalls { limit } => format!(
             "the program was stopped after {limit} calls, 100 times as many as were recorded. It may be waiting for a \
              reply that the recording lacks. Record it with --replies at a size closer to this one."
         ),
-        Fault::FileChanged => "the file of replies changed during the rehearsal.".to_owned(),
+        Stop::FileChanged => "the file of replies changed during the rehearsal.".to_owned(),
     }
 }
 
@@ -177,49 +88,25 @@ fn quoted(last_lines: &[String]) -> String {
     text
 }
 
-/// Compares the summed times of the calls with those that the stand-in had planned.
-pub(super) fn note_on_late_replies(run: &dyn Display, calls: usize, [planned, measured]: [f64; 2]) -> Option<Note> {
-    let delay = measured - planned;
-    if calls == 0 || delay <= (LATE_SHARE * planned).max(LATE_SECONDS * calls as f64) {
-        return None;
-    }
-    let [planned, measured] = [planned, measured].map(|seconds| number::seconds(seconds / calls as f64));
-    let text = format!(
-        "at {run}, a call took {measured} instead of the recorded {planned}. The machine may have been busy, so \
-         that this size seems too slow"
-    );
-    Some(Note::warning("rehearsal", text))
-}
-
-/// Advises `--allow-network` only for the hosts of tools. If calls have escaped the hook, any host may be the model's.
-pub(super) fn note_on_refusals(run: &dyn Display, refusals: &Refusals, has_escaped: bool) -> Option<Note> {
-    let Refusals { models, others } = refusals;
-    let text = if has_escaped && !(models.is_empty() && others.is_empty()) {
-        format!("at {run}, refused connections to {}", first_hosts(models.iter().chain(others.keys())))
-    } else if others.is_empty() {
-        return None;
-    } else {
-        format!(
-            "at {run}, refused {} to {}. If the program's tools need the network, add --allow-network",
-            plural(others.values().sum::<usize>(), "connection"),
-            first_hosts(others.keys())
-        )
+fn describe_stall(quiet_seconds: Option<f64>, places: &BTreeMap<Place, usize>) -> String {
+    let reason = match quiet_seconds {
+        None => "the program is deadlocked. All its threads wait, and no reply or timer is due.".to_owned(),
+        Some(seconds) => format!(
+            "the program made no call for {}, in which only its timers fired. It may be waiting for something that \
+             never happens.",
+            number::seconds(seconds)
+        ),
     };
-    Some(Note::warning("rehearsal", text))
-}
-
-fn first_hosts<'a>(hosts: impl Iterator<Item = &'a String>) -> String {
-    first_few(hosts.map(|host| one_line(host).into_owned()), MAX_NAMED_HOSTS).join(", ")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::note_on_late_replies;
-
-    #[test]
-    fn replies_are_late_only_beyond_both_limits() {
-        for (seconds, is_late) in [([10.0, 12.0], true), ([10.0, 11.2], false), ([1.0, 1.9], false)] {
-            assert_eq!(note_on_late_replies(&"size 8", 10, seconds).is_some(), is_late, "{seconds:?}");
-        }
+    if places.is_empty() {
+        return reason;
     }
+
+    let places = places
+        .iter()
+        .map(|(place, &threads)| format!("{}:{} ({})", shown(&place.file), place.line, plural(threads, "thread")));
+    format!("{reason} It waits at {}.", first_few(places, MAX_NAMED_PLACES).join(", "))
+}
+
+pub(super) fn first_hosts<'a>(hosts: impl Iterator<Item = &'a String>) -> String {
+    first_few(hosts.map(|host| one_line(host).into_owned()), MAX_NAMED_HOSTS).join(", ")
 }

@@ -3,15 +3,16 @@
 use std::ffi::OsString;
 use std::str::FromStr;
 
-use super::combination::{Combination, SIZE};
 use crate::cli::args::runs;
-use crate::cli::recordings::record::launch::{Sizes, program_digest};
+use crate::cli::recordings::record::sizes::Sizes;
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::commands::typed_counts::without_thousands;
 use crate::engine::digest::mix_key;
+use crate::launch::command::program_digest;
 use crate::problem::one_line;
 use crate::replies::{RunConditions, TypedLimits};
 use crate::report::render::number;
+use crate::runner::{Combination, SIZE};
 use crate::scenario::{MinuteLimits, argument_values};
 use crate::trace::series::Axes;
 

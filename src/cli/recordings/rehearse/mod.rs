@@ -1,69 +1,55 @@
 //! `brooks rehearse`: runs a program at several sizes and settings, and answers its model calls from a file of replies.
 //!
-//! The hooks of `brooks record` send each call to the server in `crate::stand_in`, and record it as usual. The result is a
-//! series, which is printed as `brooks sweep` prints it.
+//! `crate::runner` makes the runs. The result is a series, which is printed as `brooks sweep` prints it.
 //!
 //! | job | module |
 //! |---|---|
-//! | which runs to make | `grid`, `combination` |
-//! | one run, and whether it counts | `run`, `distrust`, `no_reply` |
-//! | whether it takes virtual or real time | `clock` |
-//! | repeat a run that started slowly | `slow_starts` |
-//! | protect the user's files | `working_copy`, `output` |
-//! | keep the program from the provider | `environment`, `proxy`, `providers` |
-//! | read its output, and end its processes | `process`, `process_tree` |
+//! | which runs to make | `grid` |
+//! | show their progress, and collect their results | `listener`, `output` |
+//! | say why a run has no result | `distrust`, `no_reply` |
+//! | word the other remarks | `clock`, `remarks` |
 
 mod clock;
-mod combination;
 mod distrust;
-mod environment;
 mod grid;
+mod listener;
 mod no_reply;
 mod output;
-mod process;
-mod process_tree;
-mod providers;
-mod proxy;
-mod run;
-mod slow_starts;
-mod working_copy;
+mod remarks;
 
-use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io::BufReader;
+use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
+use std::time::Instant;
 
-use self::clock::{ClockChoice, Timekeeper};
-use self::combination::Combination;
+use self::clock::ClockChoice;
 use self::grid::GridArgs;
+use self::listener::Listener;
 use self::output::Output;
-use self::providers::ProviderHosts;
-use self::proxy::{NetworkPolicy, Routes};
-use self::run::{Outcome, Rehearsal};
-use self::slow_starts::FinishedRun;
-use self::working_copy::{CopyError, CopyPlan};
-use crate::cli::args::{PageArgs, PriceArgs, file_of};
+use crate::cli::args::{PageArgs, PriceArgs, file_of, threads};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::regular_file;
+use crate::cli::recordings::record::launching::CATALOGUE;
 use crate::cli::recordings::record::output::{shown, what_is_kept};
 use crate::cli::scaling::sweep::series::{self, SeriesFiles};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::interrupt;
-use crate::cli::terminal::progress::Progress;
 use crate::commands::SeriesOptions;
 use crate::experiment::scenario_notes::NO_EFFECT;
+use crate::launch::LaunchError;
 use crate::prediction::series::SeriesCurves;
-use crate::problem::{Note, first_few, plural};
+use crate::problem::{Note, first_few};
 use crate::replies::{ReplyFile, ReplyFileError};
+use crate::runner::{CopyPlan, Rehearsal, Routes, Settings};
 use crate::stand_in::Replies;
 
 const MAX_NAMED_FOLDERS: usize = 10;
-/// The reasons of this many runs without a result are printed.
-const MAX_SHOWN_FAILURES: usize = 10;
 
 #[derive(Debug, clap::Args)]
 #[command(override_usage = "brooks rehearse FILE -n SIZES [OPTIONS] -- COMMAND...", after_help = EXAMPLE)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag of its own")]
 pub(in crate::cli) struct RehearseCommand {
     /// The replies that `brooks record --replies` has kept
     #[arg(value_name = "FILE")]
@@ -92,6 +78,12 @@ pub(in crate::cli) struct RehearseCommand {
     /// Run in the working folder itself, instead of a fresh copy for each run
     #[arg(long)]
     in_place: bool,
+    /// Most runs at once; only exact runs share the cores [default: all cores, or 1 with -v]
+    #[arg(short, long, value_parser = threads)]
+    threads: Option<usize>,
+    /// Make every run twice, and name the first call that differs. Exits with 1 if one does
+    #[arg(long)]
+    verify: bool,
     /// Print only what the screen shows, with --format csv or json
     #[arg(long)]
     brief: bool,
@@ -114,9 +106,24 @@ impl RehearseCommand {
         SeriesOptions { deadline: self.deadline.clone(), budget: self.budget.clone(), model: self.model.clone() }
     }
 
-    /// Returns false for the flags under which the program's tools act only once in each run.
-    fn may_repeat_runs(&self) -> bool {
-        self.clock != ClockChoice::Real && !self.allow_network
+    /// Returns what the runs share. Unless they run in place, it also plans the copy of the working folder.
+    fn settings(&self, console: &Console, replies: &Arc<Replies>) -> Result<Settings, Failure> {
+        let routes = self.allow_network.then(Routes::from_environment).transpose();
+        // The output of several programs at once would be unreadable.
+        let cores = if console.verbose { 1 } else { std::thread::available_parallelism().map_or(1, NonZero::get) };
+        Ok(Settings {
+            routes: routes.map_err(|error| Failure::Usage(error.to_string()))?,
+            copy_plan: plan_copy(console, self)?,
+            words: self.words.clone(),
+            program: self.grid.program(&self.words),
+            prepare: self.prepare.clone(),
+            replies: Arc::clone(replies),
+            catalogue: CATALOGUE,
+            jumps: self.clock.jumps(),
+            threads: self.threads.unwrap_or(cores),
+            verifies: self.verify,
+            is_interrupted: interrupt::is_requested,
+        })
     }
 }
 
@@ -128,14 +135,14 @@ Examples:
   brooks rehearse team.replies -n 1..32 --axis rounds=1,2,4 -- python team.py {n\x1b[0m} {rounds}
 
 The program really runs, and its tools act. -v shows its output. On Linux, its
-clock jumps whenever it only waits.
+clock skips the waits, and one seed gives one result.
 It runs in a copy of the working folder, with dummy keys. Its model calls are
 redirected, and other connections beyond this machine are refused.";
 
 pub(in crate::cli) fn rehearse(console: &Console, args: &RehearseCommand) -> CommandResult {
     let mut output = Output::claim(&args.output)?;
     let result = rehearse_to(console, args, &mut output);
-    if let Some(path) = output.earlier_rehearsal() {
+    if let Some(path) = output.moved_rehearsal() {
         console.status(&format!("The earlier rehearsal was moved to {}, so that no check reads it.", shown(path)));
     }
     result
@@ -158,32 +165,24 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_
     if let Some(model) = &args.model {
         SeriesCurves::check_model(model, &prices)?;
     }
-    let routes = args.allow_network.then(Routes::from_environment).transpose();
-    let routes = routes.map_err(|error| Failure::Usage(error.to_string()))?;
 
-    let rehearsal = Rehearsal {
-        console,
-        copy_plan: plan_copy(console, args)?,
-        progress: Progress::by_program_runs(console, combinations.len()),
-        timekeeper: Timekeeper::new(console, args.clock, args.allow_network),
-        words: &args.words,
-        program: args.grid.program(&args.words),
-        prepare: args.prepare.as_deref(),
-        replies,
-        network: Arc::new(NetworkPolicy { providers: Arc::new(ProviderHosts::from_environment()), routes }),
-    };
+    let started = Instant::now();
+    let mut rehearsal = Rehearsal::new(args.settings(console, &replies)?);
+    let mut listener = Listener::new(console, &replies.index, output, combinations.len());
     let result = interrupt::deferred(|| {
-        let result = run_all(&rehearsal, args, &combinations, output);
-        output.save().and(result)
+        let result = rehearsal.run_all(&combinations, &mut |event| listener.handle(event));
+        listener.finish(&args.output, result)
     });
-    rehearsal.progress.finish();
 
     let mut failures = result?;
-    if output.runs() == 0 {
+    if output.runs.is_empty() {
         failures.push(what_is_kept(&args.output, 0));
     } else {
         let printed = print_series(console, args);
-        console.status(&rehearsal.timekeeper.describe_duration());
+        if args.verify && failures.is_empty() {
+            console.status("Verified: each run gave the same calls twice.");
+        }
+        console.status(&clock::describe_duration(started.elapsed().as_secs_f64(), output.runs.seconds()));
         match printed {
             Err(Failure::Finding(text) | Failure::Inconclusive(text)) if !failures.is_empty() => failures.push(text),
             result => result?,
@@ -202,8 +201,7 @@ fn plan_copy(console: &Console, args: &RehearseCommand) -> Result<Option<CopyPla
         return Ok(None);
     }
 
-    let plan =
-        CopyPlan::for_current_folder().map_err(|error| run::cannot_copy(CopyError { path: ".".into(), error }))?;
+    let plan = CopyPlan::for_current_folder().map_err(|error| LaunchError::CannotCopy { path: ".".into(), error })?;
     console.status("The program really runs, and its tools act. Each run gets a fresh copy of this folder.");
     let large = first_few(plan.large_folders().into_iter().map(shown), MAX_NAMED_FOLDERS).join(", ");
     if !large.is_empty() {
@@ -211,73 +209,6 @@ fn plan_copy(console: &Console, args: &RehearseCommand) -> Result<Option<CopyPla
         console.tell(Note::new("rehearsal", text));
     }
     Ok(Some(plan))
-}
-
-/// Adds the runs to the output as they finish. Returns the reasons of those that have no result.
-fn run_all(
-    rehearsal: &Rehearsal<'_>,
-    args: &RehearseCommand,
-    combinations: &[Combination],
-    output: &mut Output<'_>,
-) -> Result<Vec<String>, Failure> {
-    let mut may_repeat = args.may_repeat_runs();
-    let mut finished = Vec::new();
-    let mut failed_points = BTreeSet::new();
-    let mut failures = Vec::new();
-    for (done, combination) in combinations.iter().enumerate() {
-        let point = (&combination.axes, combination.size());
-        if failed_points.contains(&point) {
-            continue;
-        }
-
-        rehearsal.progress.start_run(done, combination);
-        match rehearsal.run(combination)? {
-            Outcome::Finished(calls) => {
-                finished.push(FinishedRun::new(combination, &calls));
-                output.add(&calls)?;
-            }
-            Outcome::Distrusted(reason) => {
-                failed_points.insert(point);
-                if failures.len() < MAX_SHOWN_FAILURES || reason.may_have_reached_provider() {
-                    failures.push(reason.describe(combination, &rehearsal.replies.index));
-                }
-                if reason.may_have_reached_provider() {
-                    may_repeat = false;
-                    break;
-                }
-            }
-            Outcome::ClocksDisagree => {
-                output.discard_runs()?;
-                return run_all(rehearsal, args, combinations, output);
-            }
-            Outcome::Interrupted => return Err(interrupted(args, combination, output, failures)),
-        }
-    }
-
-    if may_repeat {
-        match slow_starts::repeat(rehearsal, finished, output)? {
-            Some((combination, Outcome::Distrusted(reason))) if reason.may_have_reached_provider() => {
-                failures.push(reason.describe(combination, &rehearsal.replies.index));
-            }
-            Some((_, Outcome::ClocksDisagree)) => {
-                output.discard_runs()?;
-                return run_all(rehearsal, args, combinations, output);
-            }
-            Some((combination, Outcome::Interrupted)) => return Err(interrupted(args, combination, output, failures)),
-            // A program may refuse to do the same work twice. Its first run stands.
-            Some(_) | None => {}
-        }
-    }
-
-    if failed_points.len() > failures.len() {
-        failures.push(format!("No result in {}.", plural(failed_points.len() - failures.len(), "more run")));
-    }
-    Ok(failures)
-}
-
-fn interrupted(args: &RehearseCommand, at: &Combination, output: &Output<'_>, mut failures: Vec<String>) -> Failure {
-    failures.push(format!("Interrupted at {at}. {}", what_is_kept(&args.output, output.runs())));
-    Failure::Interrupted(failures.join("\n"))
 }
 
 fn print_series(console: &Console, args: &RehearseCommand) -> CommandResult {
@@ -302,7 +233,7 @@ fn open_replies(path: &Path) -> Result<Replies, Failure> {
 
     let file = regular_file::open(path).map_err(io_failure)?;
     match ReplyFile::read(&mut BufReader::new(&file)) {
-        Ok(index) => Ok(Replies { index, file: Mutex::new(file) }),
+        Ok(index) => Ok(Replies { index, file: Mutex::new(file), read_usage: CATALOGUE.read_usage }),
         Err(ReplyFileError::Io(error)) => Err(io_failure(error)),
         Err(error) => Err(Failure::Usage(format!(
             "{}: {error}. To record the replies: brooks record --replies FILE -- COMMAND",

@@ -1,7 +1,7 @@
 //! The file of a rehearsal. It replaces only a rehearsal, and an earlier one is never taken for the current one.
 
 use std::fs::File;
-use std::io::{BufRead, BufReader, ErrorKind, Result as IoResult, Write};
+use std::io::{BufRead, BufReader, ErrorKind, Result as IoResult};
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
@@ -9,7 +9,8 @@ use serde_json::Value;
 use crate::cli::atomic_file::{self, AtomicFile};
 use crate::cli::recordings::record::output::shown;
 use crate::cli::terminal::console::{CommandResult, Failure};
-use crate::trace::recorder::{RecordedProgram, starts_recording};
+use crate::recorder::{RecordedProgram, starts_recording};
+use crate::runner::{Combination, FinishedRuns};
 
 /// The file is written whole, so it is saved again only once it has grown by this factor. All saves together then take
 /// about ten times as long as the last one, however many runs there are.
@@ -19,9 +20,9 @@ pub(super) struct Output<'a> {
     path: &'a Path,
     /// Where the earlier rehearsal is kept until this one has a result.
     stale: PathBuf,
-    /// The rows of each finished run.
-    runs: Vec<Vec<u8>>,
-    saved_bytes: usize,
+    has_moved: bool,
+    pub(super) runs: FinishedRuns,
+    saved_calls: usize,
     is_saved: bool,
 }
 
@@ -40,36 +41,25 @@ impl Output<'_> {
         let earlier = if path.is_symlink() { dunce::canonicalize(path).ok() } else { None };
         let earlier = earlier.as_deref().unwrap_or(path);
         let stale = earlier.with_added_extension("stale");
-        if path.metadata().is_ok_and(|metadata| metadata.len() > 0) {
+        let has_moved = path.metadata().is_ok_and(|metadata| metadata.len() > 0);
+        if has_moved {
             refuse_other_file(&stale)?;
             atomic_file::rename(earlier, &stale).map_err(io_failure)?;
         }
-        Ok(Output { path, stale, runs: Vec::new(), saved_bytes: 0, is_saved: true })
-    }
-
-    /// Returns the number of finished runs.
-    pub(super) fn runs(&self) -> usize {
-        self.runs.len()
+        Ok(Output { path, stale, has_moved, runs: FinishedRuns::default(), saved_calls: 0, is_saved: true })
     }
 
     /// Adds a finished run. The latest ones may be in the file only after [`Output::save`].
-    pub(super) fn add(&mut self, run: &RecordedProgram) -> CommandResult {
-        self.runs.push(self.rows_of(run)?);
+    pub(super) fn add(&mut self, combination: &Combination, run: RecordedProgram) -> CommandResult {
+        self.runs.add(combination, run);
         self.is_saved = false;
-        if self.bytes() as f64 >= GROWTH_BETWEEN_SAVES * self.saved_bytes as f64 { self.save() } else { Ok(()) }
-    }
-
-    /// Replaces the run that was added at this position. The file changes with the next [`Output::save`].
-    pub(super) fn replace(&mut self, index: usize, run: &RecordedProgram) -> CommandResult {
-        self.runs[index] = self.rows_of(run)?;
-        self.is_saved = false;
-        Ok(())
+        if self.runs.calls() as f64 >= GROWTH_BETWEEN_SAVES * self.saved_calls as f64 { self.save() } else { Ok(()) }
     }
 
     /// Removes the finished runs, also from the file.
     pub(super) fn discard_runs(&mut self) -> CommandResult {
-        self.runs.clear();
-        self.is_saved = self.saved_bytes == 0;
+        self.runs = FinishedRuns::default();
+        self.is_saved = self.saved_calls == 0;
         self.save()
     }
 
@@ -80,11 +70,9 @@ impl Output<'_> {
         // The program may have written a file of this name.
         refuse_other_file(self.path)?;
         let mut file = AtomicFile::create(self.path.to_owned())?;
-        for rows in &self.runs {
-            file.write_all(rows).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
-        }
+        self.runs.write(&mut file).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
         file.keep()?;
-        self.saved_bytes = self.bytes();
+        self.saved_calls = self.runs.calls();
         self.is_saved = true;
 
         if let Some(stale) = self.earlier_rehearsal() {
@@ -93,20 +81,15 @@ impl Output<'_> {
         Ok(())
     }
 
-    /// Returns the earlier rehearsal, if no result has replaced it.
-    pub(super) fn earlier_rehearsal(&self) -> Option<&Path> {
+    /// Returns where this command has moved the earlier rehearsal, if no result has replaced it.
+    pub(super) fn moved_rehearsal(&self) -> Option<&Path> {
+        self.earlier_rehearsal().filter(|_| self.has_moved)
+    }
+
+    /// Returns the earlier rehearsal, which an earlier command may have moved aside.
+    fn earlier_rehearsal(&self) -> Option<&Path> {
         let is_kept = self.stale.exists() && is_replaceable(&self.stale).unwrap_or(false);
         is_kept.then_some(&self.stale)
-    }
-
-    fn rows_of(&self, run: &RecordedProgram) -> Result<Vec<u8>, Failure> {
-        let mut rows = Vec::new();
-        run.write(&mut rows).map_err(|error| Failure::Io { path: self.path.to_owned(), error })?;
-        Ok(rows)
-    }
-
-    fn bytes(&self) -> usize {
-        self.runs.iter().map(Vec::len).sum()
     }
 }
 

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::calls::ClockKind;
 use crate::engine::Time;
 use crate::trace::model::{Header, Trace};
 
@@ -41,30 +42,13 @@ pub struct Launch {
     /// The clock of a rehearsal, if the file states it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clock: Option<ClockKind>,
+    /// True for a rehearsal whose clock stood still whenever the program computed.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_exact: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::trace) queued_us: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::trace) queued_outside_us: Option<u64>,
-}
-
-/// The clock by which a rehearsed program ran.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ClockKind {
-    /// It jumped over the waits.
-    Virtual,
-    Real,
-}
-
-impl ClockKind {
-    pub const ALL: [ClockKind; 2] = [ClockKind::Virtual, ClockKind::Real];
-
-    pub fn name(self) -> &'static str {
-        match self {
-            ClockKind::Virtual => "virtual",
-            ClockKind::Real => "real",
-        }
-    }
 }
 
 impl Launch {

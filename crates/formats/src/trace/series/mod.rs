@@ -9,10 +9,10 @@ mod launch;
 mod steps;
 mod totals;
 
-pub use axes::Axes;
-pub use launch::{ClockKind, Launch, ProgramEnding, ReplyCounts};
+pub use crate::calls::{Axes, ClockKind, StepChange};
+pub use launch::{Launch, ProgramEnding, ReplyCounts};
+pub use steps::ProgramStep;
 pub(in crate::trace) use steps::StoredStep;
-pub use steps::{ProgramStep, StepChange};
 pub use totals::{MinuteDemand, RunTotals, is_notable_outside, noise_outside_calls, stretch};
 
 use std::collections::BTreeMap;

@@ -1,23 +1,14 @@
-//! The steps of a recorded program, such as "debater" and "judge". `trace::recorder` has found and named them.
+//! The steps of a recorded program, such as "debater" and "judge". The recorder has found and named them.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use crate::calls::StepChange;
 use crate::trace::model::{Header, Trace, TraceStep};
 
 /// Header key of the steps.
 const STEPS: &str = "x.program_steps";
-
-/// How a step of a rehearsal differs from the recording that its replies come from.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum StepChange {
-    /// Its prompts have other words.
-    Prompt,
-    /// It was not recorded, and has borrowed the replies of another step.
-    New,
-}
 
 /// One step, with the calls that it made in one run.
 pub struct ProgramStep<'a> {

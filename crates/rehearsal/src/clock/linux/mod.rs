@@ -2,33 +2,39 @@
 //!
 //! | job | file |
 //! |---|---|
-//! | decide on jumps, and end them after a contact | `jumper` |
-//! | share the offset and the deadlines with the hooks | `board` |
-//! | wake the threads whose deadline a jump has reached | `alarms` |
+//! | move the clock, until the program has a contact or stalls | `mover` |
+//! | the standing clock, and the flowing one | `standing`, `flowing` |
+//! | confirm that everything waits | `survey` |
+//! | collect what the hooks report, and find other contacts | `contacts` |
+//! | ask a stalled program where it waits | `stacks` |
+//! | share the time and the deadlines with the hooks | `board` |
 //! | find the program's threads, and what each waits for | `threads`, `waits`, `proc` |
 //! | find bytes in flight, and connections to other servers | `sockets` |
 //! | measure the wait for a core | `queueing` |
 
-mod alarms;
 mod board;
-mod jumper;
+mod contacts;
+mod flowing;
+mod mover;
 mod proc;
 mod queueing;
 mod sockets;
+mod stacks;
+mod standing;
+mod survey;
 mod threads;
 mod waits;
 
 use std::io::Result as IoResult;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
 use std::thread::{Builder, JoinHandle};
 
 use self::board::Board;
-use self::jumper::Jumper;
+use self::mover::Mover;
 use self::queueing::Queueing;
 use self::threads::Threads;
-pub use self::threads::own_children;
-use super::{Contact, Findings, Jumps, Setup};
+use super::{Findings, Jumps, Setup};
 
 /// Returns true if the kernel shows everything that a jump depends on.
 pub fn can_jump() -> bool {
@@ -38,7 +44,8 @@ pub fn can_jump() -> bool {
 #[derive(Default)]
 struct Flags {
     is_over: AtomicBool,
-    contact: OnceLock<Contact>,
+    must_stop: AtomicBool,
+    is_inexact: AtomicBool,
 }
 
 /// Watches one run. It stops when it is dropped.
@@ -59,15 +66,24 @@ impl Judge {
     pub fn watch(&mut self, program: u32) -> IoResult<()> {
         let Some((setup, board)) = self.parts.take() else { return Ok(()) };
         let flags = Arc::clone(&self.flags);
-        self.thread = Some(Builder::new().spawn(move || watch(&setup, board, program, &flags))?);
+        self.thread = Some(Builder::new().spawn(move || match board {
+            Some(board) => move_clock(&setup, board, program, &flags),
+            None => measure_real_time(&setup, program, &flags),
+        })?);
         Ok(())
     }
 
-    /// Returns the contact that has ended the jumps.
-    pub fn contact(&self) -> Option<&Contact> {
-        self.flags.contact.get()
+    /// Returns true once the program has stalled, or has had a contact that makes the run worthless.
+    pub fn must_stop(&self) -> bool {
+        self.flags.must_stop.load(Ordering::SeqCst)
     }
 
+    /// Returns true once the run cannot be exact any more.
+    pub fn is_inexact(&self) -> bool {
+        self.flags.is_inexact.load(Ordering::SeqCst)
+    }
+
+    /// Call this before the program's process is collected, so that its CPU time can be read.
     pub fn finish(mut self) -> Findings {
         self.stop()
     }
@@ -86,22 +102,28 @@ impl Drop for Judge {
     }
 }
 
-fn watch(setup: &Setup, board: Option<Board>, program: u32, flags: &Flags) -> Findings {
-    let mut threads = Threads::new(program, setup.bystanders.clone());
-    let mut queueing = Queueing::new();
-    let mut jumper = board.map(|board| Jumper::new(setup, board));
-
+fn move_clock(setup: &Setup, board: Board, program: u32, flags: &Flags) -> Findings {
+    let mut mover = Mover::new(setup, board, Threads::new(program, &setup.orphans));
     while !flags.is_over.load(Ordering::SeqCst) {
-        let mut pause = queueing.sample(&mut threads, &setup.clock);
-        if let Some(jumper) = &mut jumper {
-            pause = pause.min(jumper.step(&mut threads));
-            if let Some(contact) = &jumper.contact {
-                flags.contact.get_or_init(|| contact.clone());
-            }
-        }
+        let pause = mover.step();
+        flags.must_stop.store(mover.must_stop(), Ordering::SeqCst);
+        flags.is_inexact.store(mover.is_inexact(), Ordering::SeqCst);
         std::thread::park_timeout(pause);
     }
+    mover.into_findings()
+}
 
-    let queued = proc::is_complete().then(|| queueing.total(&mut threads, &setup.clock));
-    Findings { queued, ..jumper.map_or_default(Jumper::into_findings) }
+fn measure_real_time(setup: &Setup, program: u32, flags: &Flags) -> Findings {
+    let mut threads = Threads::new(program, &setup.orphans);
+    let mut queueing = Queueing::new(&setup.clock);
+    while !flags.is_over.load(Ordering::SeqCst) {
+        std::thread::park_timeout(queueing.sample(&mut threads, &setup.clock));
+    }
+
+    let seconds = setup.clock.now();
+    if !proc::is_complete() {
+        return Findings { seconds, ..Findings::default() };
+    }
+    let queued = Some(queueing.total(&mut threads, &setup.clock));
+    Findings { seconds, queued, cpu_seconds: Some(threads.cpu_seconds()), ..Findings::default() }
 }

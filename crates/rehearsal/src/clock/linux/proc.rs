@@ -4,13 +4,13 @@ use std::fs::File;
 use std::io::Read;
 use std::os::unix::fs::FileExt;
 
-use procfs::process::{FDTarget, LimitValue, Process, Schedstat, Stat, Syscall, Task};
-use procfs::{FromRead, ProcResult};
+use procfs::process::{FDTarget, LimitValue, Process, Syscall, Task};
+use procfs::{ProcError, ProcResult};
 
 /// These change whenever a thread runs.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Counters {
-    running_ns: u64,
+    pub(super) running_ns: u64,
     pub(super) queued_ns: u64,
     turns: u64,
 }
@@ -30,7 +30,8 @@ pub(super) enum Target {
     Other,
 }
 
-/// The files of a thread that are read before every jump. They stay open, because opening takes most of the time.
+/// The files of a thread that are read before every event. They stay open, because opening takes most of the time,
+/// and only the few fields that matter are parsed.
 pub(super) struct ThreadFiles {
     schedstat: File,
     stat: File,
@@ -46,21 +47,44 @@ impl ThreadFiles {
     }
 
     pub(super) fn counters(&self) -> ProcResult<Counters> {
-        let Schedstat { sum_exec_runtime, run_delay, pcount } = read_again(&self.schedstat)?;
-        Ok(Counters { running_ns: sum_exec_runtime, queued_ns: run_delay, turns: pcount })
+        let mut bytes = [0; 64];
+        let mut fields = read_again(&self.schedstat, &mut bytes)?.split_ascii_whitespace();
+        Ok(Counters {
+            running_ns: number(fields.next())?,
+            queued_ns: number(fields.next())?,
+            turns: number(fields.next())?,
+        })
     }
 
     /// Unlike `syscall`, `stat` also shows a thread as running while it is being woken.
     pub(super) fn state(&self) -> ProcResult<State> {
-        let Stat { state, num_threads, .. } = read_again(&self.stat)?;
-        Ok(State { is_asleep: state == 'S', has_ended: state == 'Z', threads_in_process: num_threads as usize })
+        /// The fields between `state` and `num_threads`.
+        const OTHER_FIELDS: usize = 16;
+
+        let mut bytes = [0; 256];
+        let mut fields = read_again(&self.stat, &mut bytes)?.split_ascii_whitespace();
+        let state = fields.next();
+        let threads_in_process = number(fields.nth(OTHER_FIELDS))? as usize;
+        Ok(State { is_asleep: state == Some("S"), has_ended: state == Some("Z"), threads_in_process })
     }
 }
 
-fn read_again<T: FromRead>(file: &File) -> ProcResult<T> {
-    let mut bytes = [0; 1024];
-    let length = file.read_at(&mut bytes, 0)?;
-    T::from_read(&bytes[..length])
+/// Returns the start of a file. In `stat`, that is the text after the name, which can hold any bytes.
+fn read_again<'a>(file: &File, bytes: &'a mut [u8]) -> ProcResult<&'a str> {
+    let length = file.read_at(bytes, 0)?;
+    let start = memchr::memrchr(b')', &bytes[..length]).map_or(0, |bracket| bracket + 1);
+    str::from_utf8(&bytes[start..length]).map_err(|_| ProcError::Incomplete(None))
+}
+
+fn number(field: Option<&str>) -> ProcResult<u64> {
+    field.and_then(|text| text.parse().ok()).ok_or(ProcError::Incomplete(None))
+}
+
+/// Returns the CPU time of a process, and of the children that it has collected.
+pub(super) fn cpu_seconds(id: u32) -> ProcResult<f64> {
+    let stat = process(id)?.stat()?;
+    let ticks = (stat.utime + stat.stime) as i64 + stat.cutime + stat.cstime;
+    Ok(ticks as f64 / procfs::ticks_per_second() as f64)
 }
 
 fn process(id: u32) -> ProcResult<Process> {

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use super::threads::Threads;
+use crate::clock::shared::Traffic;
 use crate::clock::{Clock, QueuedSeconds};
 
 /// A thread that ends takes its counters with it, so at most this much of its life is missed.
@@ -22,20 +23,21 @@ pub(super) struct Queueing {
 }
 
 impl Queueing {
-    pub(super) fn new() -> Queueing {
+    pub(super) fn new(clock: &Clock) -> Queueing {
+        let traffic = clock.traffic();
         Queueing {
             last_sample: Instant::now(),
             interval: INTERVAL,
-            late_seconds: 0.0,
-            has_served: false,
+            late_seconds: traffic.late_seconds,
+            has_served: traffic.wakeups > 0,
             since_reply: 0.0,
             queued: QueuedSeconds::default(),
         }
     }
 
     /// Takes a sample if one is due, and returns the time until the next.
-    pub(super) fn sample(&mut self, threads: &mut Threads, clock: &Clock) -> Duration {
-        if self.last_sample.elapsed() >= self.interval || clock.has_served() != self.has_served {
+    pub(super) fn sample(&mut self, threads: &mut Threads<'_>, clock: &Clock) -> Duration {
+        if self.last_sample.elapsed() >= self.interval || (clock.traffic().wakeups > 0) != self.has_served {
             let started = Instant::now();
             self.total(threads, clock);
             self.interval = INTERVAL.max(started.elapsed() * COST_FACTOR).min(Duration::from_secs(1));
@@ -44,10 +46,10 @@ impl Queueing {
     }
 
     /// Takes a sample, and returns the seconds so far.
-    pub(super) fn total(&mut self, threads: &mut Threads, clock: &Clock) -> QueuedSeconds {
+    pub(super) fn total(&mut self, threads: &mut Threads<'_>, clock: &Clock) -> QueuedSeconds {
         threads.refresh();
         let delays = threads.take_delays();
-        let late_seconds = clock.late_seconds();
+        let Traffic { late_seconds, wakeups, .. } = clock.traffic();
         let sum = delays.sum_seconds + late_seconds - self.late_seconds;
 
         // Threads that wait side by side hold the run up only once. The kernel counts a wait when it ends, so a single
@@ -63,7 +65,7 @@ impl Queueing {
             self.queued.during_calls += std::mem::take(&mut self.since_reply);
         }
 
-        self.has_served = clock.has_served();
+        self.has_served = wakeups > 0;
         self.late_seconds = late_seconds;
         self.last_sample = Instant::now();
         QueuedSeconds { outside_calls: self.queued.outside_calls + self.since_reply, ..self.queued }

@@ -14,8 +14,10 @@ pub(super) struct Thread {
     pub(super) files: ThreadFiles,
     /// As of the last refresh.
     pub(super) counters: Counters,
-    /// The date at which its wait ends, if the wait is known. It may be infinite.
+    /// The time in microseconds at which its wait ends, if the wait is known. It may be infinite.
     pub(super) deadline: Option<f64>,
+    /// The last known deadline, and the number of the event after which the thread first waited for it.
+    pub(super) waiting_since: (f64, u64),
     children: Option<Vec<u32>>,
 }
 
@@ -26,35 +28,47 @@ pub(super) struct Process {
 }
 
 /// The waits for a core that have ended.
-#[derive(Default)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct Delays {
     pub(super) sum_seconds: f64,
     pub(super) longest_seconds: f64,
+    /// The time in which threads have run or waited for a core. It is never reset.
+    active_seconds: f64,
 }
 
-pub(super) struct Threads {
+pub(super) struct Threads<'a> {
     /// The process that brooks has started.
     pub(super) program: u32,
     pub(super) processes: BTreeMap<u32, Process>,
-    bystanders: Vec<u32>,
-    /// The children of brooks at the last refresh.
-    own_children: Vec<u32>,
+    find_orphans: &'a dyn Fn() -> Vec<u32>,
+    /// As of the last refresh.
+    orphans: Vec<u32>,
+    pub(super) has_had_orphans: bool,
     delays: Delays,
+    cpu_seconds: f64,
     limit: usize,
 }
 
-impl Threads {
-    pub(super) fn new(program: u32, bystanders: Vec<u32>) -> Threads {
-        let limit = proc::open_files_limit().map_or(usize::MAX, |limit| (limit / DESCRIPTORS_PER_THREAD) as usize);
-        let delays = Delays::default();
-        Threads { program, processes: BTreeMap::new(), bystanders, own_children: Vec::new(), delays, limit }
+impl<'a> Threads<'a> {
+    pub(super) fn new(program: u32, find_orphans: &'a dyn Fn() -> Vec<u32>) -> Threads<'a> {
+        Threads {
+            program,
+            processes: BTreeMap::new(),
+            find_orphans,
+            orphans: Vec::new(),
+            has_had_orphans: false,
+            delays: Delays::default(),
+            cpu_seconds: 0.0,
+            limit: proc::open_files_limit().map_or(usize::MAX, |limit| (limit / DESCRIPTORS_PER_THREAD) as usize),
+        }
     }
 
     /// Reads the counters of all threads, and finds new ones. Returns false if some may have been missed.
     pub(super) fn refresh(&mut self) -> bool {
-        self.own_children = own_children();
+        self.orphans = (self.find_orphans)();
         let mut unvisited = vec![self.program];
-        unvisited.extend(self.own_children.iter().filter(|child| !self.bystanders.contains(child)));
+        unvisited.extend(&self.orphans);
+        self.has_had_orphans |= self.orphans.iter().any(|&id| id != self.program);
 
         let mut is_complete = true;
         let mut visited = BTreeSet::new();
@@ -72,8 +86,8 @@ impl Threads {
     }
 
     /// Returns true if brooks has adopted or collected a process since the last refresh.
-    pub(super) fn has_other_children(&self) -> bool {
-        own_children() != self.own_children
+    pub(super) fn has_other_orphans(&self) -> bool {
+        (self.find_orphans)() != self.orphans
     }
 
     pub(super) fn descendants(&self, process: u32) -> Vec<u32> {
@@ -89,7 +103,24 @@ impl Threads {
     }
 
     pub(super) fn take_delays(&mut self) -> Delays {
-        std::mem::take(&mut self.delays)
+        let rest = Delays { active_seconds: self.delays.active_seconds, ..Delays::default() };
+        std::mem::replace(&mut self.delays, rest)
+    }
+
+    /// Returns how long threads had run or waited for a core at the last refresh.
+    pub(super) fn active_seconds(&self) -> f64 {
+        self.delays.active_seconds
+    }
+
+    pub(super) fn count(&self) -> usize {
+        self.processes.values().map(|process| process.threads.len()).sum()
+    }
+
+    /// Returns the CPU time of the run. The sum lacks a child while its parent collects it, so the highest is kept.
+    pub(super) fn cpu_seconds(&mut self) -> f64 {
+        let sum = self.processes.keys().filter_map(|&id| proc::cpu_seconds(id).ok()).sum();
+        self.cpu_seconds = self.cpu_seconds.max(sum);
+        self.cpu_seconds
     }
 }
 
@@ -124,7 +155,8 @@ impl Process {
 impl Thread {
     fn new(process: u32, id: u32, delays: &mut Delays) -> ProcResult<Thread> {
         let files = ThreadFiles::open(process, id)?;
-        let mut thread = Thread { files, counters: Counters::default(), deadline: None, children: None };
+        let mut thread =
+            Thread { files, counters: Counters::default(), deadline: None, waiting_since: (0.0, 0), children: None };
         thread.refresh(delays)?;
         Ok(thread)
     }
@@ -136,6 +168,7 @@ impl Thread {
         }
 
         let seconds = counters.queued_ns.saturating_sub(self.counters.queued_ns) as f64 / 1e9;
+        delays.active_seconds += seconds + counters.running_ns.saturating_sub(self.counters.running_ns) as f64 / 1e9;
         delays.sum_seconds += seconds;
         delays.longest_seconds = delays.longest_seconds.max(seconds);
         self.counters = counters;
@@ -145,11 +178,6 @@ impl Thread {
     }
 }
 
-/// Returns the children of the main thread, which also adopts the orphans.
-pub fn own_children() -> Vec<u32> {
-    proc::children(std::process::id(), std::process::id()).unwrap_or_default()
-}
-
 #[cfg(test)]
 mod tests {
     use std::io::{BufRead, BufReader};
@@ -157,19 +185,17 @@ mod tests {
 
     use super::super::can_jump;
     use super::Threads;
-    use super::own_children;
 
     #[test]
     fn finds_the_descendants_of_the_program() {
         assert!(can_jump());
-        let bystanders = own_children();
         let mut command = Command::new("sh");
         command.args(["-c", "sh -c 'echo $$; exec cat'; true"]).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut program = command.spawn().unwrap();
         let mut line = String::new();
         BufReader::new(program.stdout.as_mut().unwrap()).read_line(&mut line).unwrap();
 
-        let mut threads = Threads::new(program.id(), bystanders);
+        let mut threads = Threads::new(program.id(), &Vec::new);
         assert!(threads.refresh());
         assert_eq!(threads.descendants(program.id()), [line.trim().parse::<u32>().unwrap()]);
 

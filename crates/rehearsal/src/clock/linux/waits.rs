@@ -38,7 +38,7 @@ fn call(number: i64) -> Call {
 }
 
 pub(super) enum Wait {
-    /// It ends at this date, which may be infinite, or when the program or the stand-in ends it.
+    /// It ends at this time in microseconds, which may be infinite, or when the program or the stand-in ends it.
     Until(f64),
     Unknown,
     Running,
@@ -61,9 +61,9 @@ impl Waits<'_> {
         let is_endless_epoll = (timeout as u32).cast_signed().is_negative();
 
         let is_internal = match (call(number), self.board.slot(thread)) {
-            (Call::Poll, Slot::Until(date)) => return Ok(Wait::Until(date)),
+            (Call::Poll, Slot::Until(time)) => return Ok(Wait::Until(time)),
             // The timers of Node's hook stay out of the event loop, so a timeout there belongs to some other timer.
-            (Call::Epoll, Slot::Until(date)) if is_endless_epoll => return Ok(Wait::Until(date)),
+            (Call::Epoll, Slot::Until(time)) if is_endless_epoll => return Ok(Wait::Until(time)),
             (Call::Epoll, Slot::Housekeeping) | (Call::Child, _) => true,
             (Call::Futex, _) => timeout == 0,
             (Call::Read, _) => self.are_internal(process, &[descriptor])?,

@@ -15,9 +15,9 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::hashes::Hashes;
+use crate::recorder::ReplyMatch;
 use crate::replies::file::{Reply, ReplyFile};
 use crate::replies::request::Request;
-use crate::trace::recorder::ReplyMatch;
 
 /// A request that holds this share of a reply's phrases counts as the same call.
 const MIN_SIMILAR_SHARE: f64 = 0.3;

@@ -1,9 +1,9 @@
 use serde_json::{Value, json};
 
 use super::Hashes;
+use crate::recorder::ReplyMatch::{Borrowed, Exact, Similar};
 use crate::replies::tests::{Rehearsal, SALT, chat, document, parsed, research, with};
 use crate::replies::{Provider, ReplyFile, RunConditions};
-use crate::trace::recorder::ReplyMatch::{Borrowed, Exact, Similar};
 
 /// Returns a rehearsal from a file of format 1, which has a reply to each request.
 fn rehearsal(requests: &[Value]) -> Rehearsal {

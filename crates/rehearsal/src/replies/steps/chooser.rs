@@ -13,11 +13,11 @@ use super::groups::Groups;
 use super::offer::Offer;
 use super::quotes::Quotes;
 use super::rotation::{Pool, Rotation};
+use crate::recorder::{RehearsedSteps, ReplyMatch};
 use crate::replies::file::{Reply, ReplyFile};
 use crate::replies::mismatch::Difference;
 use crate::replies::output::Output;
 use crate::replies::request::Request;
-use crate::trace::recorder::{RehearsedSteps, ReplyMatch};
 
 pub(in crate::replies) struct Choice {
     /// Its position in the file.

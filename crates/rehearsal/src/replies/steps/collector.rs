@@ -6,11 +6,11 @@ use super::offer::Picks;
 use super::quotes::Quotes;
 use super::recorded::{Marks, Step, StepPlace};
 use super::wording::SharedWords;
+use crate::recorder::{CallPlace, MAX_OPENINGS, is_same_opening};
 use crate::replies::file::Reply;
 use crate::replies::output::Output;
 use crate::replies::request::Request;
 use crate::replies::shape::Shape;
-use crate::trace::recorder::{CallPlace, MAX_OPENINGS, is_same_opening};
 
 /// The name of a step whose calls are missing from the recording.
 const UNKNOWN_STEP: &str = "step 0";

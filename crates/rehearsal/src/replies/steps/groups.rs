@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::recorded::{Marks, Step};
 use super::wording::SharedWords;
+use crate::calls::StepChange;
+use crate::recorder::{Frame, RehearsedSteps, StepLabel, is_same_opening};
 use crate::replies::file::ReplyFile;
 use crate::replies::mismatch::Difference;
 use crate::replies::request::Request;
 use crate::replies::shape::Shape;
-use crate::trace::recorder::{Frame, RehearsedSteps, StepLabel, is_same_opening};
-use crate::trace::series::StepChange;
 
 /// How a call differs from a recorded step. The first field matters most.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

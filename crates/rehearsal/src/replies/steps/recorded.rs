@@ -30,7 +30,7 @@ pub(in crate::replies) struct StepPlace {
     pub(super) rank: usize,
     /// A hash of the system prompt and all messages.
     #[serde(with = "hex")]
-    pub(super) prompt: u64,
+    pub(in crate::replies) prompt: u64,
     /// The position of the previous reply of its task.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) follows: Option<usize>,

@@ -2,12 +2,12 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
+use crate::calls::StepChange;
+use crate::recorder::ReplyMatch::{Borrowed, Exact};
 use crate::replies::first_format::Hashes;
 use crate::replies::hash::word_hash;
 use crate::replies::tests::{Rehearsal, SALT, call, chat, parsed, with};
 use crate::replies::{Decision, Difference, Provider, ReplyFile, ReplyFileError, RunConditions};
-use crate::trace::recorder::ReplyMatch::{Borrowed, Exact};
-use crate::trace::series::StepChange;
 
 const DEBATER: &str = "Argue your own view.";
 

@@ -31,7 +31,7 @@ impl StepUse {
         let kinds =
             [(counted.input, (self.input - cached).max(0.0)), (counted.cached, cached), (counted.output, self.output)];
         let tokens: f64 = kinds.into_iter().map(|(is_counted, tokens)| if is_counted { tokens } else { 0.0 }).sum();
-        tokens.max(self.uses * counted.reserved(&self.step) as f64)
+        tokens.max(self.uses * counted.reserved(self.step.max_tokens) as f64)
     }
 }
 

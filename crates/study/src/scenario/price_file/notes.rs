@@ -5,7 +5,7 @@ use crate::problem::{Note, one_line, plural};
 use crate::scenario::price_file::PriceFile;
 use crate::team::model_name;
 use crate::team::prices::ModelPrices;
-use crate::trace::{BillCheck, BilledCalls, ModelUse, ServiceTier, TokenUsage};
+use crate::trace::{BillCheck, BilledCalls, ModelUse, ServiceTier, TokenUsage, tier_factor};
 
 impl PriceFile {
     /// Returns the note on the source of the built-in prices, if any call has one of them.
@@ -112,7 +112,7 @@ impl PriceFile {
         let Some(prices) = self.find(model).map(|found| found.prices) else { return Vec::new() };
 
         let mut notes = Vec::from_iter(self.prefix_note(model));
-        for (tier, &calls) in used.calls.iter().filter(|(tier, _)| tier.factor(prices).is_none()) {
+        for (tier, &calls) in used.calls.iter().filter(|(tier, _)| tier_factor(**tier, prices).is_none()) {
             let tier = match tier {
                 ServiceTier::Fast => "fast mode or the priority tier",
                 ServiceTier::Flex => "the flex tier",

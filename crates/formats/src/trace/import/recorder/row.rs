@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Deserialize;
 use serde_json::Value;
 
+use crate::calls::{MAX_SIZE, PROGRAM_PREFIX};
 use crate::engine::Time;
 use crate::table::json::{as_tokens, at};
 use crate::table::timestamp;
 use crate::trace::import::naming;
 use crate::trace::model::Usage;
 use crate::trace::pool::LimitUnit;
-use crate::trace::recorder::{MAX_SIZE, PROGRAM_PREFIX};
 use crate::trace::series::{Axes, ClockKind, ProgramEnding, StepChange};
 
 /// The newest version of the format that brooks reads.
@@ -55,6 +55,7 @@ const KEYS: &[&str] = &[
     "recorded_peak",
     "program",
     "clock",
+    "exact",
     "queued_s",
     "queued_outside_s",
     "axes",
@@ -98,6 +99,7 @@ pub(super) struct Attempt {
     pub(super) recorded_peak: Option<u32>,
     pub(super) program: Option<u64>,
     pub(super) clock: Option<ClockKind>,
+    pub(super) is_exact: bool,
     pub(super) queued: Option<Time>,
     pub(super) queued_outside: Option<Time>,
     pub(super) axes: Axes,
@@ -183,6 +185,7 @@ impl Attempt {
             recorded_peak: count(row, "recorded_peak")?,
             program: optional(row, "program", "the digest that brooks has written", as_program)?,
             clock: optional(row, "clock", "virtual or real", as_clock)?,
+            is_exact: optional(row, "exact", "true or false", Value::as_bool)?.unwrap_or(false),
             queued: optional(row, "queued_s", "seconds, zero or more", as_time)?,
             queued_outside: optional(row, "queued_outside_s", "seconds, zero or more", as_time)?,
             axes: optional(row, "axes", "an object with a text or a number for each axis", as_axes)?

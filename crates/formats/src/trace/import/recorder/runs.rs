@@ -82,6 +82,7 @@ impl Run {
             starts_with_new_request: matches!(first.rehearsed, Some(ReplyChoice::Similar | ReplyChoice::Borrowed)),
             program: first.program,
             clock: first.clock,
+            is_exact: first.is_exact,
             queued_us: first.queued.map(Time::as_us),
             queued_outside_us: first.queued_outside.map(Time::as_us),
         }

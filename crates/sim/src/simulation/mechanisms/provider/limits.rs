@@ -74,7 +74,7 @@ impl Limiter {
             return None;
         }
         match (self.tokens, step) {
-            (Some(tokens), Some(step)) => Some(used.max(tokens.reserved(step))),
+            (Some(tokens), Some(step)) => Some(used.max(tokens.reserved(step.max_tokens))),
             _ => Some(used),
         }
     }

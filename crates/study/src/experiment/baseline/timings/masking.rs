@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::table::TimingTable;
+use crate::secrets::{LabelMask, Secrets, is_mask_of};
 use crate::table::measurements::runs::RunTable;
-use crate::trace::secrets::{LabelMask, Secrets, is_mask_of};
 
 impl TimingTable {
     pub fn mask_secrets(&mut self, environment: &Secrets) {

@@ -1,0 +1,11 @@
+//! The names for models and their calls that the simulator, the readers and the recorder share.
+
+mod counted_tokens;
+pub mod maker;
+pub mod model_name;
+mod program;
+mod usage;
+
+pub use self::counted_tokens::CountedTokens;
+pub use self::program::{Axes, ClockKind, MAX_SIZE, PROGRAM_PREFIX, StepChange};
+pub use self::usage::{BillingDetails, ServiceTier, Usage, UsageReader, is_default};

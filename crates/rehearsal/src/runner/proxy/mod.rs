@@ -1,0 +1,202 @@
+//! The proxy that the program's variables name during one run. It guards the clients that have no hook, such as curl.
+//!
+//! It refuses every request, or under `--allow-network` only those to a model.
+
+mod route;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{BufReader, Result as IoResult, Write};
+use std::net::{Shutdown, TcpStream};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use http::Uri;
+
+pub use self::route::{Routes, UnsupportedProxy};
+use self::route::{Server, basic_credentials};
+use super::providers::{self, ProviderHosts};
+use crate::stand_in::local_server::{LocalServer, Session};
+use crate::stand_in::wire::{self, Head, Response};
+
+/// The user name in the address of the proxy. The password is the secret of its server.
+const USER: &str = "brooks";
+/// These headers describe the connection to this proxy, and are not passed on.
+const OWN_HEADERS: [&str; 7] = [
+    "connection",
+    "content-length",
+    "expect",
+    "keep-alive",
+    "proxy-authorization",
+    "proxy-connection",
+    "transfer-encoding",
+];
+
+/// Which connections a rehearsal allows.
+pub(super) struct NetworkPolicy {
+    pub(super) providers: Arc<ProviderHosts>,
+    /// How to reach all other hosts. Without it, they are refused too.
+    pub(super) routes: Option<Routes>,
+}
+
+/// The connections that were refused.
+#[derive(Clone, Default)]
+pub struct Refusals {
+    /// The hosts of providers, and those that were asked for a model.
+    pub models: BTreeSet<String>,
+    /// The number of connections to each other host.
+    pub others: BTreeMap<String, usize>,
+}
+
+impl Refusals {
+    pub(super) fn add(&mut self, host: &str, connections: usize) {
+        *self.others.entry(host.to_owned()).or_default() += connections;
+    }
+
+    /// Moves the hosts of models out of the others. A later call may have shown that a refused host is one.
+    pub(super) fn separate_models(&mut self, providers: &ProviderHosts) {
+        self.models.extend(self.others.keys().filter(|host| providers.contains(host)).cloned());
+        self.others.retain(|host, _| !self.models.contains(host));
+    }
+}
+
+pub(super) struct Proxy {
+    server: LocalServer,
+    state: Arc<State>,
+}
+
+struct State {
+    policy: Arc<NetworkPolicy>,
+    refusals: Mutex<Refusals>,
+}
+
+impl Proxy {
+    pub(super) fn start(policy: &Arc<NetworkPolicy>) -> IoResult<Proxy> {
+        let state = Arc::new(State { policy: Arc::clone(policy), refusals: Mutex::default() });
+        let shared = Arc::clone(&state);
+        let server = LocalServer::start(move |stream, session| drop(shared.serve(stream, session)))?;
+        Ok(Proxy { server, state })
+    }
+
+    /// Returns the value of the proxy variables.
+    pub(super) fn url(&self) -> String {
+        let variable = self.server.variable();
+        let (port, secret) = variable.split_once('/').unwrap_or_default();
+        let login = if self.state.needs_password() { format!("{USER}:{secret}@") } else { String::new() };
+        format!("http://{login}127.0.0.1:{port}")
+    }
+
+    /// Returns the port, unless the proxy passes requests on.
+    pub(super) fn refusing_port(&self) -> Option<u16> {
+        self.state.policy.routes.is_none().then(|| self.server.port())
+    }
+
+    pub(super) fn has_refused_model(&self) -> bool {
+        !self.state.refusals().models.is_empty()
+    }
+
+    pub(super) fn refusals(&self) -> Refusals {
+        self.state.refusals().clone()
+    }
+}
+
+impl State {
+    fn refusals(&self) -> MutexGuard<'_, Refusals> {
+        self.refusals.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Other users of this machine must not borrow the login to the user's own proxy. Otherwise there is no password,
+    /// because some clients cannot send one.
+    fn needs_password(&self) -> bool {
+        self.policy.routes.as_ref().is_some_and(Routes::has_login)
+    }
+
+    /// Handles one request. The connection then ends, so that no later request passes unseen.
+    fn serve(&self, mut client: &TcpStream, session: &Session) -> IoResult<()> {
+        let mut reader = BufReader::new(client);
+        let Some(head) = wire::read_head(&mut reader) else { return Ok(()) };
+        let address: Uri = head.target.parse().unwrap_or_default();
+        let Some(host) = providers::host_of(&address) else {
+            return reply(400, "This is a proxy, and needs a full address.").send(&mut client);
+        };
+        if head.header("expect").is_some() {
+            client.write_all(b"HTTP/1.1 100 Continue\r\n\r\n")?;
+        }
+        let Some(body) = wire::read_body(&mut reader, &head) else { return Ok(()) };
+
+        let is_model = self.policy.providers.contains(&host) || providers::is_for_model(address.path(), &body);
+        let (Some(routes), false) = (&self.policy.routes, is_model) else {
+            if is_model {
+                self.refusals().models.insert(host.clone());
+            } else {
+                self.refusals().add(&host, 1);
+            }
+            return reply(403, &format!("brooks rehearse refused a connection to {host}.")).send(&mut client);
+        };
+
+        let login = basic_credentials(format!("{USER}:{}", session.secret).as_bytes());
+        if self.needs_password() && head.header("proxy-authorization") != Some(login.as_bytes()) {
+            let mut response = reply(407, "This proxy serves only the program that brooks rehearses.");
+            response.headers.push(("proxy-authenticate".to_owned(), "Basic realm=\"brooks\"".to_owned()));
+            return response.send(&mut client);
+        }
+
+        let is_tunnel = head.method == "CONNECT";
+        // The request would go out without the encryption that it asks for.
+        if !is_tunnel && address.scheme_str() != Some("http") {
+            return reply(501, "This proxy passes on HTTPS only through CONNECT.").send(&mut client);
+        }
+        match routes.connect(&host, address.port_u16(), is_tunnel) {
+            Ok(server) if is_tunnel => tunnel(&head, reader, &server),
+            Ok(server) => forward(&head, &address, &body, client, &server),
+            Err(error) => reply(502, &format!("brooks rehearse could not reach {host}: {error}")).send(&mut client),
+        }
+    }
+}
+
+/// Passes on a plain request, and its response.
+fn forward(head: &Head, address: &Uri, body: &[u8], mut client: &TcpStream, server: &Server) -> IoResult<()> {
+    let path = address.path_and_query().map_or("/", |path| path.as_str());
+    let target = if server.is_proxy { head.target.as_str() } else { path };
+    let mut request =
+        format!("{} {target} HTTP/1.1\r\nconnection: close\r\n{}", head.method, server.login).into_bytes();
+    for (name, value) in head.headers.iter().filter(|(name, _)| !OWN_HEADERS.contains(&name.as_str())) {
+        request.extend([name.as_bytes(), b": ", value, b"\r\n"].concat());
+    }
+    if !body.is_empty() || head.header("content-length").is_some() {
+        write!(request, "content-length: {}\r\n", body.len())?;
+    }
+    request.extend(b"\r\n");
+
+    let mut stream = &server.stream;
+    stream.write_all(&request)?;
+    stream.write_all(body)?;
+    std::io::copy(&mut stream, &mut client).map(drop)
+}
+
+/// Answers `CONNECT`, and copies the bytes in both directions until the server ends the connection.
+fn tunnel(head: &Head, mut reader: BufReader<&TcpStream>, server: &Server) -> IoResult<()> {
+    let mut client = *reader.get_ref();
+    let mut stream = &server.stream;
+    client.set_nodelay(true)?;
+    if server.is_proxy {
+        // The user's proxy answers the client.
+        let request = format!("CONNECT {0} HTTP/1.1\r\nhost: {0}\r\n{1}\r\n", head.target, server.login);
+        stream.write_all(request.as_bytes())?;
+    } else {
+        client.write_all(b"HTTP/1.1 200 Connection established\r\n\r\n")?;
+    }
+
+    std::thread::scope(|scope| {
+        std::thread::Builder::new().spawn_scoped(scope, move || {
+            let _ = std::io::copy(&mut reader, &mut stream);
+            let _ = stream.shutdown(Shutdown::Write);
+        })?;
+        let _ = std::io::copy(&mut stream, &mut client);
+        client.shutdown(Shutdown::Both)
+    })
+}
+
+fn reply(status: u16, message: &str) -> Response {
+    let headers = [("content-type", "text/plain"), ("connection", "close")];
+    let headers = headers.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+    Response { status, headers, body: format!("{message}\n") }
+}

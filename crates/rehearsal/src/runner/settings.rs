@@ -1,0 +1,55 @@
+//! What all runs of a rehearsal share.
+
+use std::ffi::OsString;
+use std::sync::Arc;
+
+use super::providers::ProviderHosts;
+use super::proxy::{NetworkPolicy, Routes};
+use super::timekeeper::Timekeeper;
+use super::working_copy::CopyPlan;
+use crate::clock::Jumps;
+use crate::launch::Catalogue;
+use crate::stand_in::Replies;
+
+pub struct Settings {
+    /// The command, with its placeholders.
+    pub words: Vec<OsString>,
+    /// A digest of the command as it was typed.
+    pub program: u64,
+    /// A line of the shell that runs before each run.
+    pub prepare: Option<String>,
+    pub replies: Arc<Replies>,
+    pub catalogue: Catalogue,
+    /// `None` if the program runs in the working folder itself.
+    pub copy_plan: Option<CopyPlan>,
+    /// How the program's tools reach other machines. Without it, they cannot.
+    pub routes: Option<Routes>,
+    pub jumps: Jumps,
+    /// The most runs that may be under way at once.
+    pub threads: usize,
+    /// True if each run is made twice, and compared.
+    pub verifies: bool,
+    /// Returns true once the user has asked to stop.
+    pub is_interrupted: fn() -> bool,
+}
+
+/// The settings, and what the runs learn from each other.
+pub(super) struct Shared {
+    pub(super) settings: Settings,
+    pub(super) network: Arc<NetworkPolicy>,
+    pub(super) timekeeper: Timekeeper,
+}
+
+impl Shared {
+    pub(super) fn new(mut settings: Settings) -> Shared {
+        let timekeeper = Timekeeper::new(settings.jumps, settings.routes.is_some());
+        let providers = Arc::new(ProviderHosts::from_environment());
+        let network = Arc::new(NetworkPolicy { providers, routes: settings.routes.take() });
+        Shared { settings, network, timekeeper }
+    }
+
+    /// Returns true if a run cannot meet another one through files or other machines.
+    pub(super) fn isolates_runs(&self) -> bool {
+        self.settings.copy_plan.is_some() && self.network.routes.is_none()
+    }
+}
