@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from rehearsing import REPLIES, is_running, wait_for
 
-HOOKS = Path(__file__).resolve().parents[2] / "src/cli/recordings/record/hooks"
+HOOKS = Path(__file__).resolve().parents[2] / "crates/rehearsal/hooks"
 BOTH_SCHEMES = pytest.mark.parametrize("rehearser", ["http", "https"], indirect=True)
 
 PYTHON_SDKS = """
