@@ -41,6 +41,8 @@ def rehearse(
     prepare: str | None = None,
     allow_network: bool = False,
     in_place: bool = False,
+    threads: int | None = None,
+    verify: bool = False,
     output: str | os.PathLike[str] = "rehearsal.jsonl",
     cwd: str | os.PathLike[str] | None = None,
 ) -> dict[str, Any]:
@@ -65,6 +67,7 @@ def rehearse(
         "model": model,
         "clock": clock,
         "prepare": prepare,
+        "threads": threads,
         "output": os.fspath(output),
     }
     words = ["rehearse", os.fspath(replies), "--format=json"]
@@ -72,6 +75,7 @@ def rehearse(
     words += [f"--axis={name}={_listed(values)}" for name, values in (axes or {}).items()]
     words += ["--allow-network"] if allow_network else []
     words += ["--in-place"] if in_place else []
+    words += ["--verify"] if verify else []
     program = shlex.split(command) if isinstance(command, str) else [os.fspath(word) for word in command]
 
     done = _run([*words, "--", *program], cwd)

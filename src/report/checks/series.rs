@@ -29,8 +29,11 @@ impl<'a> SeriesWords<'a> {
 
     /// Returns the first line, without the verdict and the name.
     pub(super) fn summary(&self) -> String {
-        if self.series.is_identical() {
+        if self.series.is_copy() {
             return "the recording is identical to that of the baseline".to_owned();
+        }
+        if self.series.is_identical() {
+            return "the calls, tokens, cost and span are identical to those of the baseline".to_owned();
         }
         let Some(worst) = self.leading_size() else { return self.describe_missing() };
         let place = team(&worst.point);

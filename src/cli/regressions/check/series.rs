@@ -143,7 +143,7 @@ impl SeriesJob {
     fn add_cautions(&self, words: SeriesWords<'_>, result: &mut CheckResult) {
         let name = &self.name;
         let series = words.series;
-        if series.is_identical() {
+        if series.is_copy() {
             result.annotate(format!("{name}: measured times always vary, so the program may not have run again"));
             return;
         }

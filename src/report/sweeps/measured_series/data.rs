@@ -16,7 +16,7 @@ use crate::report::sweeps::rows::{Series, table_json};
 use crate::report::with_header;
 
 /// The names that other columns have in any of the tables. The column of an axis with such a name gets a suffix.
-const TAKEN_NAMES: [&str; 20] = [
+const TAKEN_NAMES: [&str; 21] = [
     "advised",
     "borrowed_replies",
     "calls",
@@ -24,6 +24,7 @@ const TAKEN_NAMES: [&str; 20] = [
     "completed",
     "cost",
     "error",
+    "exact",
     "input_tokens",
     "law",
     "output_tokens",
@@ -88,6 +89,7 @@ pub(crate) fn columns(answer: &SeriesAnswer) -> Vec<Series> {
         Series::text("source", rows.iter().map(|(_, row)| source_key(row.source).to_owned())),
         Series::text("clock", rows.iter().map(|(_, row)| row.measured.as_ref().map_or("", clock_name).to_owned())),
         figure(rows, "span_s.mean", |_, row| Some(row.figures.span_seconds)),
+        Series::flags("exact", rows.iter().map(|(_, row)| row.measured.as_ref().is_some_and(|size| size.is_exact))),
     ]);
     columns
 }

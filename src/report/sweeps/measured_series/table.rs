@@ -13,8 +13,20 @@ use crate::trace::series::ClockKind;
 const MAX_ROWS: usize = 64;
 const MAX_ROWS_IN_DETAIL: usize = 2000;
 /// The keys of the columns that a narrow screen keeps longest. All axes have the key `axis`.
-const IMPORTANT: [&str; 11] =
-    ["axis", "agents", "time", "cost", "source", "failed", "clock", "time_range", "peak", "requests", "token_rate"];
+const IMPORTANT: [&str; 12] = [
+    "axis",
+    "agents",
+    "time",
+    "cost",
+    "source",
+    "failed",
+    "clock",
+    "exact",
+    "time_range",
+    "peak",
+    "requests",
+    "token_rate",
+];
 
 /// Adds the table and its legend.
 pub(super) fn add_to(document: &mut Document, answer: &SeriesAnswer, shows_details: bool) {
@@ -53,6 +65,7 @@ fn table(answer: &SeriesAnswer, shows_details: bool) -> Table {
         Column::number("token_rate", "tokens/min"),
         Column::number("borrowed", "borrowed"),
         Column::text("clock", "clock"),
+        Column::text("exact", "exact"),
         Column::text("source", ""),
     ]);
     let mut table = Table::new(columns);
@@ -86,6 +99,7 @@ fn table(answer: &SeriesAnswer, shows_details: bool) -> Table {
         "cost_range" if !shows_details => false,
         "borrowed" => shows_details && answer.is_rehearsed(),
         "clock" => answer.is_rehearsed() && (shows_details || shared_clock(answer).is_none()),
+        "exact" => answer.is_rehearsed() && (shows_details || shared_exactness(answer).is_none()),
         _ => cells.iter().any(|cell| !cell.raw.is_empty()),
     });
     table
@@ -110,7 +124,7 @@ fn mean_count(mean: f64) -> String {
 }
 
 /// Returns the cells that only a measured size has.
-fn measured_cells(size: &MeasuredSize) -> [Cell; 9] {
+fn measured_cells(size: &MeasuredSize) -> [Cell; 10] {
     let demand = size.demand();
     [
         Cell::number(size.failed_calls(), mean_count(size.failed_calls())),
@@ -122,6 +136,7 @@ fn measured_cells(size: &MeasuredSize) -> [Cell; 9] {
         Cell::shown(demand.tokens.map(|tokens| tokens as f64), number::tokens),
         Cell::count(size.replies.borrowed),
         Cell::text(words::clock_name(size)),
+        Cell::text(if size.is_exact { "yes" } else { "no" }),
     ]
 }
 
@@ -144,10 +159,17 @@ fn shared_clock(answer: &SeriesAnswer) -> Option<ClockKind> {
     measured_sizes(answer).all(|size| size.clock == Some(clock)).then_some(clock)
 }
 
+/// Returns whether the rows are exact, if they agree in that.
+fn shared_exactness(answer: &SeriesAnswer) -> Option<bool> {
+    let is_exact = answer.first().series.smallest().is_exact;
+    measured_sizes(answer).all(|size| size.is_exact == is_exact).then_some(is_exact)
+}
+
 /// Says where the rows come from.
 fn legend(answer: &SeriesAnswer) -> Vec<String> {
     let mut sentences = vec![match shared_clock(answer) {
         _ if !answer.is_rehearsed() => "Measured in recorded runs.".to_owned(),
+        _ if shared_exactness(answer) == Some(true) => "Measured in exact rehearsals with recorded replies.".to_owned(),
         Some(clock) => format!("Measured in rehearsals with recorded replies, in {} time.", clock.name()),
         None => "Measured in rehearsals with recorded replies.".to_owned(),
     }];

@@ -1,9 +1,12 @@
 //! Reads what the judge needs from `/proc`.
 
 use std::fs::File;
-use std::io::Read;
+use std::io::{Error as IoError, Read};
 use std::os::unix::fs::FileExt;
+use std::time::Duration;
 
+use nix::time::{ClockId, clock_getcpuclockid};
+use nix::unistd::Pid;
 use procfs::process::{FDTarget, LimitValue, Process, Syscall, Task};
 use procfs::{ProcError, ProcResult};
 
@@ -83,8 +86,8 @@ fn number(field: Option<&str>) -> ProcResult<u64> {
 /// Returns the CPU time of a process, and of the children that it has collected.
 pub(super) fn cpu_seconds(id: u32) -> ProcResult<f64> {
     let stat = process(id)?.stat()?;
-    let ticks = (stat.utime + stat.stime) as i64 + stat.cutime + stat.cstime;
-    Ok(ticks as f64 / procfs::ticks_per_second() as f64)
+    let own = clock_getcpuclockid(Pid::from_raw(id as i32)).and_then(ClockId::now).map_err(IoError::from)?;
+    Ok(Duration::from(own).as_secs_f64() + (stat.cutime + stat.cstime) as f64 / procfs::ticks_per_second() as f64)
 }
 
 fn process(id: u32) -> ProcResult<Process> {

@@ -120,13 +120,14 @@ fn detail_fields(details: &InputDetails) -> Vec<String> {
 fn series_field(series: &SeriesRecord) -> String {
     let mut sizes = Vec::new();
     for size in &series.sizes {
-        let SizeRecord { size, axes, borrowed, queued, runs } = size;
+        let SizeRecord { size, axes, borrowed, is_exact, queued, runs } = size;
+        let exact = if *is_exact { " \"exact\": true," } else { "" };
         let queued =
             if *queued == Queueing::default() { String::new() } else { format!(" \"queued\": {},", json!(queued)) };
         let axes = if axes.is_empty() { String::new() } else { format!(" \"axes\": {},", json!(axes)) };
         let runs: Vec<String> = runs.iter().map(run_object).collect();
         sizes.push(format!(
-            "{{\"size\": {size},{axes} \"borrowed\": {borrowed},{queued} \"runs\": [{}]}}",
+            "{{\"size\": {size},{axes} \"borrowed\": {borrowed},{exact}{queued} \"runs\": [{}]}}",
             runs.join(",\n")
         ));
     }

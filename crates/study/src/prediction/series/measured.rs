@@ -73,6 +73,8 @@ pub struct MeasuredSize {
     pub cost_range: Option<(f64, f64)>,
     /// The clock of all runs; `None` if they differ in it.
     pub clock: Option<ClockKind>,
+    /// True if all runs are exact rehearsals, whose span does not depend on the machine.
+    pub is_exact: bool,
     /// True if a rehearsed program has given up a call that the rate limit refused.
     has_abandoned_calls: bool,
     /// The part of the mean cost that output tokens caused.
@@ -111,6 +113,7 @@ impl MeasuredSize {
             steps: ProgramSteps::new(&at_size.runs, prices),
             cost_range: cost.map(|_| range(costs.iter().flatten().copied())),
             clock: at_size.runs.iter().all(|run| clock_of(run) == clock).then_some(clock),
+            is_exact: at_size.runs.iter().all(|run| run.header.launch().is_exact),
             has_abandoned_calls: launch.rehearsed.is_some() && at_size.runs.iter().any(has_abandoned_call),
             output_cost,
             launch,

@@ -4,6 +4,11 @@ use super::comparison::{RunComparison, RunDoubt, RunMetric, RunMetricKind};
 use super::queueing::Queueing;
 use crate::experiment::baseline::outcome::CheckVerdict;
 
+/// Returns the seconds of computing that an exact rehearsal with this span may lack. `brooks_rehearsal::clock` keeps to it.
+fn left_out_allowance(span_seconds: f64) -> f64 {
+    0.5 + 0.02 * span_seconds
+}
+
 impl Queueing {
     /// Returns the seconds by which a metric may have grown.
     pub fn seconds_in(self, kind: RunMetricKind) -> f64 {
@@ -11,6 +16,25 @@ impl Queueing {
             RunMetricKind::Time => self.during_calls_us as f64 / 1e6,
             RunMetricKind::OutsideCalls => self.outside_calls_us as f64 / 1e6,
             _ => 0.0,
+        }
+    }
+}
+
+/// Passes the times if only one of two rehearsals is exact, and the computing that it may leave out explains the change.
+pub(super) fn allow_for_computing(comparison: &mut RunComparison, is_exact: [bool; 2]) {
+    let Some(time) = comparison.metric(RunMetricKind::Time) else { return };
+    let (exact, other) = match (is_exact, time.values) {
+        ([true, false], [exact, other]) | ([false, true], [other, exact]) => (exact, other),
+        _ => return,
+    };
+    if other < exact || is_longer(time, other - left_out_allowance(exact), exact) {
+        return;
+    }
+
+    for metric in &mut comparison.metrics {
+        let is_about_time = matches!(metric.figure, RunMetricKind::Time | RunMetricKind::Concurrency);
+        if is_about_time && metric.verdict.is_some_and(CheckVerdict::is_change) {
+            metric.verdict = Some(CheckVerdict::Equivalent);
         }
     }
 }

@@ -200,6 +200,21 @@ impl RunRecord {
         *self == held && self.tasks_by_tokens() == now.tasks_by_tokens()
     }
 
+    /// Returns true if both runs have the same calls, tokens, cost and span.
+    pub(super) fn has_same_totals(&self, other: &RunRecord) -> bool {
+        let amounts: [fn(&TaskRecord) -> u64; 4] =
+            [|task| task.calls, |task| task.input_tokens, |task| task.output_tokens, |task| task.work_us];
+        let difference = |amount| (self.sum(amount) - other.sum(amount)).abs();
+        // The cost and the share of the span are rounded for each task, and the calls may form other tasks.
+        let rounding = self.tasks.len().max(other.tasks.len()) as f64;
+
+        self.refusals == other.refusals
+            && self.models == other.models
+            && amounts.into_iter().all(|amount| difference(amount) == 0.0)
+            && difference(|task| task.nanodollars) <= rounding
+            && difference(|task| task.clock_us) <= rounding
+    }
+
     /// Returns the tasks in an order that does not depend on when they ran.
     pub(super) fn tasks_by_tokens(&self) -> Vec<&TaskRecord> {
         let mut tasks: Vec<&TaskRecord> = self.tasks.iter().collect();

@@ -35,6 +35,9 @@ pub struct SizeComparison {
     pub calls: [f64; 2],
     /// The mean cost of a run, if all its calls have a price and token counts.
     pub cost: [Option<f64>; 2],
+    /// True if the runs are those of the baseline in every detail, as if the program had not run again.
+    pub is_copy: bool,
+    /// True for a copy, and for a rehearsal with the same calls, tokens, cost and span, unless its start-up fails.
     pub is_identical: bool,
     pub run: RunComparison,
 }
@@ -53,14 +56,19 @@ impl SeriesComparison {
             let joined = [old.joined(), new.joined()];
             let runs = joined.each_ref();
             let mut run = RunComparison::between(runs, &with_defaults([old, new], tolerances), is_rehearsal);
+            busy_machine::allow_for_computing(&mut run, [old.is_exact, new.is_exact]);
             busy_machine::doubt_times(&mut run, [old.queued, new.queued]);
+            let is_copy = old.is_repeated_by(new);
+            let allows_better = false;
+            let is_unchanged = run.verdict(allows_better) == CheckVerdict::Equivalent;
             sizes.push(SizeComparison {
                 point: old.point(),
                 runs: runs.map(|run| run.runs),
                 seconds: runs.map(RunRecord::seconds),
                 calls: runs.map(|run| run.per_run(|task| task.calls)),
                 cost: runs.map(RunRecord::complete_cost),
-                is_identical: old.is_repeated_by(new),
+                is_copy,
+                is_identical: is_copy || (is_rehearsal && is_unchanged && old.has_same_totals(new)),
                 run,
             });
         }
@@ -70,6 +78,11 @@ impl SeriesComparison {
     }
 
     /// Returns true if every size of the baseline has exactly the recorded runs.
+    pub fn is_copy(&self) -> bool {
+        self.missing_sizes.is_empty() && self.sizes.iter().all(|size| size.is_copy)
+    }
+
+    /// Returns true if every size of the baseline is there, and identical.
     pub fn is_identical(&self) -> bool {
         self.missing_sizes.is_empty() && self.sizes.iter().all(|size| size.is_identical)
     }

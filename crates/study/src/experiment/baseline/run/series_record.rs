@@ -34,6 +34,9 @@ pub struct SizeRecord {
     pub axes: Axes,
     /// The number of rehearsed calls whose reply had been used before, or belongs to an unrelated request.
     pub borrowed: u64,
+    /// True if all runs are exact rehearsals, whose spans leave out the program's computing.
+    #[serde(default, rename = "exact")]
+    pub is_exact: bool,
     #[serde(default)]
     pub queued: Queueing,
     pub runs: Vec<RunRecord>,
@@ -56,6 +59,7 @@ impl SeriesRecord {
                 size: at_size.size,
                 axes: series.axes.clone(),
                 borrowed: at_size.replies().borrowed,
+                is_exact: launches.iter().all(|launch| launch.is_exact),
                 queued: Queueing::mean(&launches),
                 runs,
             });
@@ -96,6 +100,10 @@ impl SizeRecord {
         self.borrowed == now.borrowed
             && self.runs.len() == now.runs.len()
             && self.runs.iter().zip(&now.runs).all(|(old, new)| old.is_repeated_by(new))
+    }
+
+    pub(super) fn has_same_totals(&self, now: &SizeRecord) -> bool {
+        self.runs.len() == now.runs.len() && self.runs.iter().zip(&now.runs).all(|(old, new)| old.has_same_totals(new))
     }
 
     /// Returns one record with the tasks and the sums of all runs.
