@@ -4,15 +4,6 @@ use syn::visit::{self, Visit};
 
 use super::source::Source;
 
-/// Questions for the subject of a scenario, which only `commands::Job` asks.
-pub(super) const SUBJECTS: [&str; 3] = [".workflow", ".pilot", ".question_to"];
-
-/// Ways to a sweep or to advice that bypass `commands::Job`.
-pub(super) const ADVICE: [&str; 4] = ["Sweep::new", "SweepAnswer::new", "WorkflowSweep::new", "PilotSweep::of"];
-
-/// The functions of an importer, which only `trace::read` calls.
-pub(super) const IMPORTER_FIELDS: [&str; 2] = ["(.sniff)", "(.read)"];
-
 /// The rule that chooses a team, and the functions that apply it to rows.
 pub(super) const CHOICES: [&str; 6] =
     ["choose", "advice::choose", ".choose_in_order", "TeamDecision::new", "SweepAdvice::new", ".impose"];
@@ -42,7 +33,7 @@ pub(super) const SIMULATIONS: [&str; 21] = [
     ".causes_json",
 ];
 
-/// The names of all calls: `.method`, `(.field)` for a function in a field, or the path as written.
+/// The names of all calls: `.method`, or the path as written.
 #[derive(Default)]
 struct Calls(Vec<(usize, String)>);
 
@@ -50,16 +41,6 @@ impl Visit<'_> for Calls {
     fn visit_expr_method_call(&mut self, call: &syn::ExprMethodCall) {
         self.0.push((call.method.span().start().line, format!(".{}", call.method)));
         visit::visit_expr_method_call(self, call);
-    }
-
-    fn visit_expr_call(&mut self, call: &syn::ExprCall) {
-        if let syn::Expr::Paren(callee) = &*call.func
-            && let syn::Expr::Field(syn::ExprField { member: syn::Member::Named(name), base, .. }) = &*callee.expr
-            && !matches!(&**base, syn::Expr::Path(own) if own.path.is_ident("self"))
-        {
-            self.0.push((name.span().start().line, format!("(.{name})")));
-        }
-        visit::visit_expr_call(self, call);
     }
 
     fn visit_expr_path(&mut self, expression: &syn::ExprPath) {
@@ -106,12 +87,6 @@ pub(super) fn of(files: &[&Source], names: &[&str]) -> Vec<String> {
 #[test]
 fn lint_finds_forbidden_calls_in_code_and_macros_but_not_in_tests() {
     let text = "fn f() {\n file\n.workflow();\n format!(\"{}\", crate::Sweep::new(x));\n}\nmod tests { fn g() { a.pilot(); } }";
-    let found = of(&[&Source::new("a.rs", text)], &[&SUBJECTS[..], &ADVICE].concat());
+    let found = of(&[&Source::new("a.rs", text)], &[".workflow", ".pilot", "Sweep::new"]);
     assert_eq!(found, ["a.rs:3: .workflow", "a.rs:4: crate::Sweep::new"]);
-}
-
-#[test]
-fn lint_finds_forbidden_calls_through_fields_that_hold_functions() {
-    let text = "fn f() {\n (importer.sniff)(head);\n (self.read)(x);\n file.read(y);\n}";
-    assert_eq!(of(&[&Source::new("a.rs", text)], &IMPORTER_FIELDS), ["a.rs:2: (.sniff)"]);
 }

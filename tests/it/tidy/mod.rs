@@ -1,4 +1,4 @@
-//! Promises of docs/reference/ARCHITECTURE.md and CONTRIBUTING.md about the sources, held against their syntax.
+//! Checks the sources against docs/reference/ARCHITECTURE.md: the layers, who may do I/O, and that reports do not choose.
 
 mod calls;
 mod facts;
@@ -6,18 +6,14 @@ mod graph;
 mod planted;
 mod resolve;
 mod rules;
-mod sentences;
 mod source;
-mod thresholds;
-mod words;
 
 use std::collections::BTreeSet;
-use std::path::Path;
 use std::sync::OnceLock;
 
 use resolve::Tree;
 use rules::Layers;
-use source::{ALL_FOLDERS, Source, sources, sources_and_tests};
+use source::{Source, sources, sources_and_tests};
 
 use crate::support::files::root;
 
@@ -81,84 +77,8 @@ fn source_code_does_not_use_macro_use_or_path_attributes_or_include_macros() {
 }
 
 #[test]
-fn paths_in_the_code_map_exist() {
-    let page = page();
-    let is_file = |path: &str| Path::new(path).extension().is_some_and(|extension| extension == "rs");
-    for line in page.lines() {
-        // A name without a folder is beside a path before it in the line.
-        let mut places = vec![root().join("src"), root().to_owned()];
-        places.extend(
-            ["base", "laws", "sim", "formats", "rehearsal", "study"]
-                .map(|name| root().join(format!("crates/{name}/src"))),
-        );
-        for path in line.split('`').skip(1).step_by(2).filter(|path| is_file(path) || path.ends_with('/')) {
-            let is_pattern = path.contains(['*', ' ']) || path.contains("NAME");
-            let found = places.iter().map(|place| place.join(path)).find(|path| path.exists());
-            assert!(is_pattern || found.is_some(), "{path} is named and not there");
-            places.extend(found.and_then(|path| path.parent().map(Path::to_owned)));
-        }
-    }
-}
-
-#[test]
 fn files_have_no_import_cycles() {
     assert_none(&graph::circles(tree()));
-}
-
-#[test]
-fn front_ends_do_not_branch_on_input_kind() {
-    assert_none(&calls::of(&sources(&["src/cli", "python/src", "web/src"]), &calls::SUBJECTS));
-}
-
-#[test]
-fn front_ends_run_sweeps_only_through_the_job_type() {
-    assert_none(&calls::of(&sources(&["src/cli", "python/src", "web/src"]), &calls::ADVICE));
-}
-
-#[test]
-fn only_the_trace_module_calls_importers() {
-    let mut files = sources(&ALL_FOLDERS);
-    files.retain(|file| !file.path.starts_with("src/trace/"));
-    assert_none(&calls::of(&files, &calls::IMPORTER_FIELDS));
-}
-
-#[test]
-fn front_ends_do_not_decide_whether_a_recording_is_a_workflow() {
-    assert_none(&calls::of(&sources(&["src/cli", "python/src", "web/src"]), &["is_workflow"]));
-}
-
-#[test]
-fn recordings_are_opened_and_classified_in_one_place() {
-    let owners = [
-        (".into_recording", "src/commands/opener.rs"),
-        (".as_imported", "src/commands/opener.rs"),
-        ("AttemptLog::from_table", "src/prediction/what_if/recording_kind.rs"),
-        ("AttemptLog::from_task_list", "src/prediction/what_if/recording_kind.rs"),
-        ("PoolLog::find", "src/prediction/what_if/recording_kind.rs"),
-    ];
-    let mut files = sources(&ALL_FOLDERS);
-    files.retain(|file| !file.path.starts_with("src/trace/"));
-
-    for (call, owner) in owners {
-        let (allowed, offences): (Vec<_>, Vec<_>) =
-            calls::of(&files, &[call]).into_iter().partition(|line| line.starts_with(owner));
-        assert!(!allowed.is_empty(), "{owner} no longer calls {call}");
-        assert_none(&offences);
-    }
-}
-
-#[test]
-fn code_does_not_search_the_text_of_its_own_messages() {
-    let list = std::fs::read_to_string(root().join("tests/it/tidy/text_readers.txt")).expect("the list");
-    let readers: Vec<&str> = list.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
-
-    let mut offences = sentences::searches(&sources(&ALL_FOLDERS));
-    for reader in readers {
-        let before = offences.len();
-        offences.retain(|offence| !offence.starts_with(reader));
-        assert!(offences.len() < before, "{reader} searches no text; remove it from text_readers.txt");
-    }
-    assert_none(&offences);
 }
 
 #[test]

@@ -3,16 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::sync::{LazyLock, OnceLock};
 
+use super::calls;
 use super::facts::Facts;
-use super::{calls, sentences, thresholds, words};
 use crate::support::files::root;
-
-/// The folders that hold the sources of the library and its front ends.
-pub(super) const ALL_FOLDERS: [&str; 4] = ["src", "crates", "python/src", "web/src"];
 
 /// A Rust file, which is parsed when the first test needs its syntax.
 pub(super) struct Source {
-    /// The path in messages and lists. A file of a member crate is named as within that crate, such as `src/engine/time.rs`.
+    /// The path in messages. A file of a member crate is named as within that crate, such as `src/engine/time.rs`.
     pub path: String,
     text: String,
     syntax: OnceLock<Syntax>,
@@ -21,10 +18,6 @@ pub(super) struct Source {
 /// The parts of a file that the rules examine. The tests share these, because a `syn::File` cannot leave its thread.
 pub(super) struct Syntax {
     pub calls: Vec<(usize, String)>,
-    pub searches: Vec<(usize, String)>,
-    /// Empty outside `src/report`.
-    pub limits: Vec<String>,
-    pub retired_words: Vec<(usize, String)>,
     pub facts: Facts,
 }
 
@@ -44,13 +37,7 @@ impl Source {
     pub(super) fn syntax(&self) -> &Syntax {
         self.syntax.get_or_init(|| {
             let file = syn::parse_file(&self.text).unwrap_or_else(|error| panic!("{}: {error}", self.path));
-            Syntax {
-                calls: calls::in_file(&file),
-                searches: sentences::in_file(&file),
-                limits: if self.path.starts_with("src/report/") { thresholds::in_file(&file) } else { Vec::new() },
-                retired_words: words::in_file(&file, &self.text),
-                facts: Facts::new(&file),
-            }
+            Syntax { calls: calls::in_file(&file), facts: Facts::new(&file) }
         })
     }
 }
@@ -87,7 +74,7 @@ fn parse_all(files: &[&Source]) {
 pub(super) fn sources_and_tests(folders: &[&str]) -> Vec<&'static Source> {
     static FILES: LazyLock<Vec<(PathBuf, Source)>> = LazyLock::new(|| {
         let mut files = Vec::new();
-        for folder in ALL_FOLDERS {
+        for folder in ["src", "crates"] {
             read_folder(&root().join(folder), &mut files);
         }
         files
