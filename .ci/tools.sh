@@ -2,7 +2,7 @@
 # Shared by the scripts in this folder: common settings, and installers for their tools. A tool that cannot be
 # installed is an error. Tools are cached outside the checkout, in $BROOKS_TOOLS.
 
-export RELEASE=d1fef8732
+export RELEASE=41e1af4cb
 export CARGO_TERM_COLOR=never CARGO_INCREMENTAL="${CARGO_INCREMENTAL:-0}"
 export BROOKS_ROOT="$PWD"
 export BROOKS_BIN="${BROOKS_BIN:-$PWD/target/debug/brooks}"

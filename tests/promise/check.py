@@ -23,15 +23,16 @@ from release import ROOT, Command
 
 
 def record(commit: str, binary: Path, tree: Path, scratch: Path) -> None:
-    outcomes = {}
+    commands = release.commands(tree)
     with outputs.runner(binary, tree, scratch) as runner:
-        for command in release.commands(tree):
-            outcome = runner.run(command)
-            if "python" in command.arguments and outcome.exit_code != 0:
-                sys.exit(f"error: {command.name} failed, so it would check nothing:\n{outcome.stderr}")
-            if outcome.exit_code in REFUSED:
-                outcome = Outcome(outcome.exit_code, frozenset())
-            outcomes[command.name] = outcome
+        outcomes = runner.run_all(commands)
+
+    for command in commands:
+        outcome = outcomes[command.name]
+        if "python" in command.arguments and outcome.exit_code != 0:
+            sys.exit(f"error: {command.name} failed, so it would check nothing:\n{outcome.stderr}")
+        if outcome.exit_code in REFUSED:
+            outcomes[command.name] = Outcome(outcome.exit_code, frozenset())
     expected.save(commit, outcomes)
 
 
@@ -40,9 +41,10 @@ def run_commands(commands: list[Command], before: dict[str, Outcome], runner: ou
     working = [command for command in commands if before[command.name].exit_code not in REFUSED]
     print(f"running {len(working)} commands with {sum(len(before[command.name].names) for command in working)} names")
 
+    now = runner.run_all(working)
     found = []
     for command in working:
-        found += breaks.compare(command, before[command.name], runner.run(command))
+        found += breaks.compare(command, before[command.name], now[command.name])
     return found
 
 

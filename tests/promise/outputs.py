@@ -11,6 +11,7 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -142,6 +143,16 @@ class Runner:
             paths = [PLACEHOLDERS.get(word, word), *(f"{name}/{word}" for name in INPUT_FOLDERS)]
             words[index] = next((path for path in paths if os.path.exists(folder / path)), word)
         return words
+
+    def run_all(self, commands: list[Command]) -> dict[str, Outcome]:
+        """Runs the pages side by side, and the commands of each page in order."""
+
+        def run_page(page: str) -> dict[str, Outcome]:
+            return {command.name: self.run(command) for command in commands if command.page == page}
+
+        with ThreadPoolExecutor(os.cpu_count()) as pool:
+            pages = pool.map(run_page, dict.fromkeys(command.page for command in commands))
+            return {name: outcome for page in pages for name, outcome in page.items()}
 
     def run(self, command: Command) -> Outcome:
         page_folder = self.page_folder(command.page)

@@ -144,6 +144,7 @@ fn regressions_fail_against_the_stored_baselines_of_releases() {
         ("0.12.0", "workers/workers", "workers.csv", "gpt-4o-mini", "gpt-4o"),
         ("0.14.0", "workers/workers", "workers.csv", "gpt-4o-mini", "gpt-4o"),
         ("0.14.0", "timed/timings", "timings.csv", "\n2,", "\n2,1"),
+        ("0.16.0", "baselines/job", "mine.yaml", "service: 10s", "service: 40s"),
         ("0.15.0", "programs/series", "series.jsonl", "\"output_tokens\":", "\"output_tokens\":9"),
     ] {
         let folder = fixtures(release);

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
+use brooks::internal::engine::MODEL_VERSION;
 use brooks::internal::replies::ReplyFile;
 use brooks::{Files, ScenarioFile};
 use serde_json::Value;
@@ -16,27 +17,32 @@ use crate::support::files::{names, root};
 /// A folder of `tests/releases`, with its model version and its numbers of baselines and of finished sweeps.
 type Release = (&'static str, u32, usize, usize);
 
-const RELEASES: [Release; 16] = [
+const RELEASES: [Release; 17] = [
     ("0.1.0-first", 1, 1, 1),
     ("0.1.0", 2, 1, 1),
     ("0.2.0", 3, 4, 1),
-    ("0.3.0", 4, 5, 1),
-    ("0.4.0", 5, 8, 3),
-    ("0.5.0", 6, 11, 4),
-    ("0.6.0", 7, 14, 4),
-    ("0.7.0", 8, 26, 6),
-    ("0.8.0", 9, 31, 10),
-    ("0.9.0", 10, 35, 16),
-    ("0.10.0", 11, 38, 19),
-    ("0.11.0", 12, 44, 22),
-    ("0.12.0", 13, 51, 23),
-    ("0.13.0", 14, 54, 25),
-    ("0.14.0", 15, 58, 26),
+    ("0.3.0", 4, 2, 1),
+    ("0.4.0", 5, 4, 3),
+    ("0.5.0", 6, 7, 3),
+    ("0.6.0", 7, 12, 2),
+    ("0.7.0", 8, 16, 3),
+    ("0.8.0", 9, 18, 8),
+    ("0.9.0", 10, 9, 10),
+    ("0.10.0", 11, 9, 7),
+    ("0.11.0", 12, 8, 5),
+    ("0.12.0", 13, 11, 4),
+    ("0.13.0", 14, 11, 5),
+    ("0.14.0", 15, 11, 3),
     ("0.15.0", 16, 3, 2),
+    ("0.16.0", 17, 3, 2),
 ];
 
 /// Sweeps that are stored as shards, and the finished sweep that they must merge into.
 const SHARDED: [(&str, &str); 2] = [("shards", "finished"), ("searched-shards", "searched")];
+
+fn releases_of_older_models() -> impl Iterator<Item = Release> {
+    RELEASES.into_iter().filter(|&(_, model, ..)| model < MODEL_VERSION)
+}
 
 fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).unwrap();
@@ -108,14 +114,15 @@ fn assert_baselines_pass(releases: &[Release]) {
             assert_eq!((code, &stdout[..verdict.1.len()]), verdict, "{context}");
             // Timings are measured by another program, so no model has a part in them.
             let names_model = stdout.contains(&format!("the model changed from version {model} "));
-            assert_eq!(names_model && stdout.contains("record it again"), !baseline.starts_with("timed/"), "{context}");
+            let is_outdated = model < MODEL_VERSION && !baseline.starts_with("timed/");
+            assert_eq!(names_model && stdout.contains("record it again"), is_outdated, "{context}");
         }
     }
 }
 
 #[test]
-fn baselines_of_the_latest_release_pass_and_say_to_record_them_again() {
-    assert_baselines_pass(&RELEASES[RELEASES.len() - 1..]);
+fn baselines_of_the_latest_releases_pass_and_say_to_record_them_again() {
+    assert_baselines_pass(&RELEASES[RELEASES.len() - 2..]);
 }
 
 #[test]
@@ -127,7 +134,7 @@ fn slow_baselines_of_every_release_pass_and_say_to_record_them_again() {
 #[test]
 #[ignore = "left to CI: runs many commands"]
 fn the_advised_command_records_an_older_baseline_again() {
-    for (release, ..) in RELEASES {
+    for (release, ..) in releases_of_older_models() {
         let folder = fixtures(release);
         let check = brooks("check").within(&folder).run().stdout;
         let command = check.split("To record it again: brooks ").nth(1).unwrap().lines().next().unwrap();
@@ -238,7 +245,8 @@ fn assert_sweeps_open(releases: &[Release]) {
             let merged = format!("{name}-merged");
             for line in [format!("merge {name} -o {merged}"), format!("report {name}")] {
                 let ran = brooks(&format!("{line} --format json")).within(&folder).run();
-                assert!(ran.stderr.contains(&format!("from model {model} ")), "{release}: {line}: {}", ran.stderr);
+                let names_model = ran.stderr.contains(&format!("from model {model} "));
+                assert_eq!(names_model, model < MODEL_VERSION, "{release}: {line}: {}", ran.stderr);
                 assert_eq!(ran.json()["model_version"], model, "{release}: {line}");
             }
             assert_same_tables(folder.path(), [stored, &merged], model);
@@ -247,8 +255,8 @@ fn assert_sweeps_open(releases: &[Release]) {
 }
 
 #[test]
-fn sweeps_of_the_latest_release_are_reported_and_merge_into_their_stored_tables() {
-    assert_sweeps_open(&RELEASES[RELEASES.len() - 1..]);
+fn sweeps_of_the_latest_releases_are_reported_and_merge_into_their_stored_tables() {
+    assert_sweeps_open(&RELEASES[RELEASES.len() - 2..]);
 }
 
 #[test]
@@ -321,7 +329,7 @@ fn an_older_adaptive_sweep_stays_settled() {
 #[test]
 #[ignore = "left to CI: an older release"]
 fn report_and_merge_never_suggest_resuming_old_sweep() {
-    for (release, model, ..) in RELEASES {
+    for (release, model, ..) in releases_of_older_models() {
         let folder = fixtures(release);
         fs::remove_dir_all(folder.path().join("shards/shard-0002-of-0002")).unwrap();
         let plan = folder.path().join("shards/shard-0001-of-0002/plan.json");
@@ -395,16 +403,18 @@ fn scenarios_and_profiles_of_every_release_are_simulated() {
 
 #[test]
 fn stored_recordings_and_replies_of_programs_open() {
-    let folder = fixtures("0.15.0");
-    for (recording, calls) in
-        [("run.jsonl", "7 tasks on 3"), ("series.jsonl", "9 tasks on 4"), ("rehearsal.jsonl", "9 tasks on 4")]
-    {
-        let replay = brooks(&format!("replay {recording}")).within(&folder).run().done();
-        assert!(replay.contains(calls), "{recording}: {replay}");
-    }
+    for release in ["0.15.0", "0.16.0"] {
+        let folder = fixtures(release);
+        for (recording, calls) in
+            [("run.jsonl", "7 tasks on 3"), ("series.jsonl", "9 tasks on 4"), ("rehearsal.jsonl", "9 tasks on 4")]
+        {
+            let replay = brooks(&format!("replay {recording}")).within(&folder).run().done();
+            assert!(replay.contains(calls), "{release}/{recording}: {replay}");
+        }
 
-    let replies = fs::read(folder.path().join("team.replies")).unwrap();
-    assert!(ReplyFile::read(&mut replies.as_slice()).is_ok());
+        let replies = fs::read(folder.path().join("team.replies")).unwrap();
+        assert!(ReplyFile::read(&mut replies.as_slice()).is_ok(), "{release}");
+    }
 }
 
 #[test]

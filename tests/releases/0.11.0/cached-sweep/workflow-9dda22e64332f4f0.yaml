@@ -1,8 +1,0 @@
-name: cached
-workload:
-  workflow: [{ role: answer, time: "4s", input: 3000, output: 200, repeats: 3 }]
-  cache_lifetime: "5m"
-prices: { model: claude-sonnet-4-5 }
-team: { profile: { name: recorded, latency: recorded } }
-architecture: { self_claim: { claims: at_decision } }
-baseline: self

@@ -1,2 +1,0 @@
-name: mapped
-workload: { workflow: mapped.jsonl, columns: mapped.columns }

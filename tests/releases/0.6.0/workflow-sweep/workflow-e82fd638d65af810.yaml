@@ -1,5 +1,0 @@
-workload: { workflow: workflow-e82fd638d65af810.steps.jsonl }
-team: { profile: { name: recorded, latency: recorded }, agents: 4 }
-architecture: { self_claim: { claims: at_decision } }
-baseline: self
-sweep: { agents: [1, 2, 4] }
