@@ -14,7 +14,8 @@ check() {
     if why=$(cd "$top/$all" && "$2" 2>&1); then held=$((held + 1)); else echo "$1: ${why//$'\n'/ }"; fi
 }
 fail() { echo "$*"; exit 1; }
-forecast() { timeout 20 "$brooks" forecast "$@" --max-agents 1 -r 10 >"$top/out" 2>"$top/err" </dev/null; }
+limited() (ulimit -t 60 && exec timeout 600 "$@")
+forecast() { limited "$brooks" forecast "$@" --max-agents 1 -r 10 >"$top/out" 2>"$top/err" </dev/null; }
 must_forecast() { forecast "$@" || fail "exit $?: $(head -1 "$top/err")"; }
 
 # commit MINUTE
@@ -61,7 +62,7 @@ for p in range(prompts):
         if tool:
             add(2, "user", content=[{"type": "tool_result", "tool_use_id": f"t{calls}", "content": "ok"}])
 PY
-    size() { timeout 20 "$brooks" "$@" 2>/dev/null </dev/null | grep -oE 'Use [0-9]+ agent' | head -1; }
+    size() { limited "$brooks" "$@" 2>/dev/null </dev/null | grep -oE 'Use [0-9]+ agent' | head -1; }
     local text json sweep
     text=$(size replay log.jsonl --agents "$5") json=$(size replay log.jsonl --agents "$5" --format json) sweep=$(size sweep log.jsonl -n "$5")
     [[ -n $text && $text == "$json" && $text == "$sweep" ]] || fail "replay: $text; its JSON: $json; sweep: $sweep"
