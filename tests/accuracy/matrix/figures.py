@@ -141,6 +141,10 @@ def figures_of_a_choice(t: Trial) -> None:
             # Without prices, `optimal` counts the cost in tokens.
             listed = [{"tokens" if key == "cost" else key: value for key, value in team.items()} for team in listed]
         formats = {"JSON": [*map(flattened, listed)], "CSV": csv_rows(t.run(command, *words, "--format", "csv"))}
+        if t.case.kind == "stream":
+            # The screen gives the cost of a task, and the other formats that of the whole stream.
+            for row in (row for rows in formats.values() for row in rows if row.get("cost.mean")):
+                row["cost.mean"] /= t.input.scenario["workload"]["stream"]["tasks"]
         check_table(t, command, screen, formats, {"Markdown": t.run(command, *words, "--format", "markdown")})
         for name, rows in formats.items():
             check_unknowns(t, f"{command}, {name}", rows[-1])

@@ -25,13 +25,16 @@ from probes import (
 
 
 def without_batches(t: Trial) -> list[str]:
-    """Options under which a quota is charged call by call, for both sides of a comparison.
+    """Options under which a tool loop is simulated call by call, for both sides of a comparison.
 
     A quota alone charges the calls of a tool loop in batches. Any other limit, even one that is never reached, makes
     them go one by one, which can move a stall by a few calls and the mean of ten runs by a tenth. No tolerance is both
     wide enough for that and useful, so both sides get such a limit and must then agree as closely as any others.
+
+    Without any limit, a loop that is stopped early is billed for the share of its time that has passed. If it has
+    stalled, that can differ by a call from the calls that were sent one by one.
     """
-    has_batches = t.case.kind == "loop" and "quotas" in t.input.scenario
+    has_batches = t.case.kind == "loop" and bool({"quotas", "failure"} & t.input.scenario.keys())
     return ["--set", "limits.cost=1000000"] if has_batches else []
 
 
@@ -395,7 +398,7 @@ def bounds(t: Trial) -> None:
 @probe(WRITTEN, 0.4)
 def sections_about_the_question(t: Trial) -> None:
     """The sections that describe, judge or extend a sweep leave the figures of its points alone."""
-    base = point(t)
+    base = sweep(t)["rows"][-1]
     t.write("real.csv", "agents,seconds\n1,100\n2,60\n4,40\n")
     sections: list[Json] = [
         {"about": "A job.", "question": "how many?"},
@@ -410,10 +413,12 @@ def sections_about_the_question(t: Trial) -> None:
     for section in t.rng.sample(sections, 2):
         answer = sweep(t, path=variant(t, section), accept=(0, 2))
         if t.code == 0:
+            # `measured` adds rows for the measured sizes.
+            rows = [row for row in answer["rows"] if row["agents"] == base["agents"]]
             t.same(
                 "neutral",
                 "a mechanism that does nothing changes nothing",
-                means(answer["rows"][-1]),
-                {k: base[k] for k in FIGURES},
+                means(rows[-1]),
+                means(base),
                 next(iter(section)),
             )
