@@ -44,7 +44,7 @@ jobs:
       - uses: actions/checkout@v7
       - run: rustup toolchain install 1.100 --profile default && rustup default 1.100
       - run: rustup target add wasm32-unknown-unknown && rustup component add rust-src
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: web/build --small
@@ -61,7 +61,13 @@ jobs:
         with:
           fetch-depth: 0
       - run: rustup toolchain install 1.100 --profile default && rustup default 1.100
+      - uses: mamba-org/setup-micromamba@v3
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - run: .ci/release
+        env:
+          BROOKS_WITHOUT_ROOT: 1
   draft-release:
     if: github.ref_type == 'tag'
     needs: [build, playground, checks]

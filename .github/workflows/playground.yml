@@ -38,7 +38,7 @@ jobs:
       - uses: actions/checkout@v7
       - run: rustup toolchain install 1.100 --profile default && rustup default 1.100
       - run: rustup target add wasm32-unknown-unknown && rustup component add rust-src
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: web/build --small

@@ -86,7 +86,7 @@ runs:
     - name: Restore brooks
       id: cache
       if: steps.release.outputs.downloaded != 'true'
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ runner.temp }}/brooks
         key: ${{ steps.sources.outputs.key }}
@@ -99,7 +99,7 @@ runs:
     # Saved before the check, so that a job that fails fills the cache too.
     - name: Save brooks
       if: steps.release.outputs.downloaded != 'true' && steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
       with:
         path: ${{ runner.temp }}/brooks
         key: ${{ steps.sources.outputs.key }}
