@@ -191,9 +191,10 @@ fn assert_same_tables(folder: &Path, [stored, merged]: [&str; 2], model: u32) {
 
         let before = table(&path);
         let mut after = table(&folder.join(merged).join(file));
-        // The teams that the stored search has added are now ordinary rows.
+        // The teams that a stored search has added are ordinary rows since model 17.
         let searched = folder.join(stored).join("searched.csv");
-        if searched.is_file() && file != "runs.csv" {
+        let lacks_searched = searched.is_file() && model < 17;
+        if lacks_searched && file != "runs.csv" {
             let searched = table(&searched);
             after.retain(|row| searched.iter().all(|team| team.get("agents") != row.get("agents")));
         }
@@ -203,7 +204,7 @@ fn assert_same_tables(folder: &Path, [stored, merged]: [&str; 2], model: u32) {
             for (column, cell) in before {
                 // A merge judges the curves again, and later models have corrected Gunther's fits and this ceiling.
                 // The fits also cover the searched teams.
-                let is_judged_again = ((model == 10 || searched.is_file()) && column.starts_with("gunther_"))
+                let is_judged_again = ((model == 10 || lacks_searched) && column.starts_with("gunther_"))
                     || (model == 14 && stored == "refused-sweep" && column == "ceiling");
                 // These releases wrote 0 for a cost without prices, and for the figures of requests in a job without any.
                 let may_be_unknown =
@@ -222,6 +223,8 @@ fn assert_same_tables(folder: &Path, [stored, merged]: [&str; 2], model: u32) {
                     "mapped-sweep" if column.starts_with("request_p") => 0.02,
                     // The ceiling also covers the searched teams, which changes its rounding.
                     "rate-limit-sweep" if column == "ceiling" => 1e-12,
+                    // A merge can change the last bit of a searched team's interval.
+                    "searched" if column.contains(".ci95_") => 1e-12,
                     _ => 0.0,
                 };
                 if tolerance > 0.0 && after.get(column) != Some(cell) {

@@ -65,7 +65,7 @@ fn every_module_has_a_row_in_the_layer_table() {
 }
 
 #[test]
-fn only_cli_and_the_stand_in_use_io_clock_and_environment() {
+fn only_cli_and_rehearsals_use_io_clock_and_environment() {
     // Threads of sweeps, behind the feature `parallel`.
     let allowed = [("src/experiment/replication/runner.rs", "rayon")];
     assert_none(&rules::worldly_uses(tree(), &allowed));

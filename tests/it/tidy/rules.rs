@@ -65,12 +65,13 @@ const WORLD: [&str; 11] = [
 ];
 const WORLD_MACROS: [&str; 5] = ["dbg", "eprint", "eprintln", "print", "println"];
 
-/// Uses of the world outside of `cli`, `clock` and `stand_in`, except the pairs of file and path that are allowed.
+/// Uses of the world outside of `cli` and the modules that run programs, except the pairs of file and path that are allowed.
 pub(super) fn worldly_uses(tree: &Tree, allowed: &[(&str, &str)]) -> Vec<String> {
     let mut offences = Vec::new();
     for (file, reference) in tree.references() {
         let path = &tree.paths[file];
-        if path == "src/main.rs" || matches!(module_of(path), Some("cli" | "clock" | "stand_in")) {
+        if path == "src/main.rs" || matches!(module_of(path), Some("cli" | "clock" | "launch" | "runner" | "stand_in"))
+        {
             continue;
         }
         for target in tree.resolve(file, reference).0 {
