@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import socket
 import ssl
@@ -103,6 +104,16 @@ class Rehearser(Recorder):
         self.record(self.python("ask()"))
         return self.python("ask()\n" + textwrap.dedent(source))
 
+    def set_call_times(self, *seconds: float) -> None:
+        """Gives the recorded replies these times in turn, so that a rehearsal's figures are known."""
+        path = self.folder / REPLIES
+        header, *replies = map(json.loads, path.read_text().splitlines())
+        for run in header["runs"]:
+            run["span_s"] = None
+        for reply, duration in zip(replies, itertools.cycle(seconds)):
+            reply |= {"first_byte_s": duration / 2, "duration_s": duration, "pace": None}
+        path.write_text("".join(json.dumps(line, separators=(",", ":")) + "\n" for line in [header, *replies]))
+
     def start_rehearsal(self, command: list[str], *options: str, sizes: str = "1") -> subprocess.Popen[str]:
         """Starts it with a proxy in every variable, and with no exception for this machine."""
         for name in ("HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY"):
@@ -128,3 +139,15 @@ class Rehearser(Recorder):
             for key in ("model", "status", "input_tokens", "cached_tokens", "output_tokens", "limit_requests"):
                 assert before.get(key) == after.get(key), (before, after)
             assert after["duration_s"] >= before["duration_s"] - 0.001
+
+
+def span(result: Result) -> float:
+    """Returns the time from the first call to the end of the last, to the precision of the rows."""
+    assert result.code == 0, result.stderr
+    ends = [row["start"] + row["duration_s"] for row in result.rows]
+    return round(float(max(ends) - min(row["start"] for row in result.rows)), 4)
+
+
+def messages(result: Result) -> str:
+    """Returns stderr without its line breaks."""
+    return " ".join(result.stderr.split())

@@ -5,15 +5,17 @@
 const SHELLS: &str = "sh bash dash zsh";
 /// Besides the versions of `python`, these run on Python or Node.
 const HOOKED: &str = "node nodejs npm npx pytest mypy";
-/// The results of these do not depend on the time. Real time passes while they run, so that includes `sleep`.
-const TIMELESS: &str = ": [ ag base64 basename cargo cat cc cd chmod clang cmp cp cut diff dirname done echo exit export \
-    false fi file for g++ gcc getconf git grep gzip head hostname id jq ld ldconfig ln lsb_release lscpu md5sum mkdir \
-    mkfifo mktemp mv nproc objdump pandoc patch pdftotext printf pwd realpath rg rm rmdir ruff rustc sed seq set \
-    sha256sum sleep sort tail tar tee test touch tr trap true uname uniq unzip wait wc which whoami zip }";
+/// The results of these do not depend on the time. Their real time counts, so that includes `sleep`.
+const TIMELESS: &str = ": [ ag awk base64 basename cargo cat cc cd chmod clang cmp column comm cp cut df diff dirname done \
+    du echo egrep exit export false fi file find for g++ gcc getconf git grep gzip head hostname id jq ld ldconfig ln ls \
+    lsb_release lscpu md5sum mkdir mkfifo mktemp mv nl nproc objdump od pandoc paste patch pdftotext printenv printf pwd \
+    readlink realpath rg rm rmdir ruff rustc sed seq set sha256sum sleep sort split tac tail tar tee test touch tr trap \
+    tree true uname uniq unzip wait wc which whoami zip }";
 /// The command that counts follows these words.
-const PREFIXES: &str = "! command do elif else env exec if nice nohup then until while {";
+const PREFIXES: &str = "! command do elif else env exec if nice nohup then until while xargs {";
 /// An argument with one of these reads the time or reaches a server, whatever the command is.
-const CLOCK_ARGUMENTS: &str = "SECONDS EPOCHREALTIME )T /dev/tcp/ /proc/uptime --since --until";
+const CLOCK_ARGUMENTS: &str = "SECONDS EPOCHREALTIME )T /dev/tcp/ /proc/uptime --since --until --full-time --time-style \
+    -amin -cmin -mmin -atime -ctime -mtime -newer -exec -printf systime strftime system( getline";
 
 /// Returns the name of the first program in a command that may reach the real clock.
 ///
@@ -68,6 +70,7 @@ fn is_isolated(arguments: &[String]) -> bool {
 
 /// Splits a line at `;`, `|`, `&` and brackets, and each command into words. Returns `None` if it has a nested command.
 fn split_shell_line(line: &str) -> Option<Vec<Vec<String>>> {
+    let line = without_here_documents(line);
     if line.contains("$(") || line.contains('`') {
         return None;
     }
@@ -98,6 +101,25 @@ fn split_shell_line(line: &str) -> Option<Vec<Vec<String>>> {
     (word.is_empty() && words.is_empty()).then_some(commands)
 }
 
+/// Removes the text between `<<'END'` and `END`. Without the quotes, the shell would run the commands in that text, so
+/// the lines that have any stay.
+fn without_here_documents(script: &str) -> String {
+    let mut kept = Vec::new();
+    let mut lines = script.lines();
+    while let Some(line) = lines.next() {
+        kept.push(line);
+        let Some((_, rest)) = line.split_once("<<").filter(|(_, rest)| !rest.starts_with('<')) else { continue };
+        let marker = rest.trim_start_matches('-').split_whitespace().next().unwrap_or_default();
+        let end = marker.trim_matches(['\'', '"']);
+        // Without its end, this is something else, such as a shift in a quoted program.
+        if lines.clone().any(|line| line.trim() == end) {
+            let text = lines.by_ref().take_while(|line| line.trim() != end);
+            kept.extend(text.filter(|line| marker == end && line.contains(['$', '`'])));
+        }
+    }
+    kept.join("\n")
+}
+
 #[cfg(test)]
 mod tests {
     use super::program_with_own_clock;
@@ -114,6 +136,8 @@ mod tests {
             "MODE=fast env python3.12 -u -c \"import os; print(os.name)\"",
             "for name in a b; do echo $name; done",
             "bash -ec 'node tool.js'",
+            "ls -la && find . -name '*.py' | xargs wc -l | nl",
+            "cat <<'END' > notes.sh\ndate; it's $(late)\nEND\nls",
         ] {
             assert_eq!(in_shell(line, true), None, "{line}");
         }
@@ -127,6 +151,9 @@ mod tests {
             ("while ! ./ready; do sleep 1; done", "ready"),
             ("echo $(date)", "sh"),
             ("bash tool.sh", "bash"),
+            ("find . -mmin -5", "find"),
+            ("cat <<END\n$(date)\nEND", "sh"),
+            ("cat <<END\ntext\nEND\ndate", "date"),
             ("cat /proc/uptime", "cat"),
             ("echo $EPOCHSECONDS", "echo"),
             ("python -I tool.py", "python"),
