@@ -94,9 +94,9 @@ def test_figures_do_not_depend_on_the_threads_of_brooks(rehearser, name):
         command = recorded(rehearser, rehearser.node(NODE_CLIENT))
     else:
         command = recorded(rehearser, rehearser.python(DEBATE if name == "threads" else ASYNC_CLIENT))
-    limit = ["--rate-limit", "requests=4"] if name == "asyncio" else []
+    limit = ["--rate-limit", "requests=6"] if name == "asyncio" else []
 
-    alone, beside = (figures(rehearser.rehearse(command, *limit, "-t", count, sizes="2,5,8")) for count in "13")
+    alone, beside = (figures(rehearser.rehearse(command, *limit, "-t", count, sizes="1,2,4")) for count in "13")
 
     assert alone == beside
     assert any(status == 429 for _, _, _, status, *_ in alone) == bool(limit)

@@ -1,4 +1,4 @@
-// Writes the events for brooks. crates/formats/src/trace/recorder/event.rs describes them.
+// Writes the events for brooks. crates/rehearsal/src/recorder/event.rs describes them.
 "use strict";
 
 const { appendFileSync, openSync, renameSync, unlinkSync } = require("node:fs");

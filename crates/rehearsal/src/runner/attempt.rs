@@ -9,13 +9,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use tempfile::TempDir;
 
 use super::combination::Combination;
-use super::distrust::{self, Distrust};
+use super::distrust::Distrust;
 use super::environment;
-use super::events::{News, Outcome, Remark};
+use super::events::{News, Outcome, Remark, late_replies};
 use super::process::{self, Process};
 use super::process_tree::ProcessTree;
 use super::proxy::Proxy;
-use super::run::Company;
 use super::settings::Shared;
 use super::timekeeper::{ClockRemark, without_v8_timer};
 use super::working_copy::WorkingCopy;
@@ -25,6 +24,15 @@ use crate::launch::command::{self, RunClock};
 use crate::launch::{HookFolder, LaunchError, private_folder};
 use crate::recorder::{RecordedProgram, RunLabel};
 use crate::stand_in::StandIn;
+
+/// Which runs come before a run, or beside it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Company {
+    /// It is the first run of the rehearsal, and goes alone.
+    First,
+    Alone,
+    SideBySide,
+}
 
 /// A run that a thread has been asked to make.
 pub(super) struct Job<'a> {
@@ -235,7 +243,7 @@ impl Job<'_> {
         attempt.failed_calls = calls.totals().failed;
         attempt.recorded_span = recorded_span(&stand_in, &calls, self.combination);
         attempt.remarks.push(Remark::Hooks(calls.hooks.clone()));
-        attempt.remarks.extend(distrust::late_replies(
+        attempt.remarks.extend(late_replies(
             stand_in.answered(),
             stand_in.planned_seconds(),
             calls.rehearsed_seconds(),

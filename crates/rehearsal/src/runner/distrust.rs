@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::events::Remark;
 use super::proxy::Refusals;
 use crate::clock::{Place, Stall};
 use crate::recorder::RecordedProgram;
@@ -12,9 +11,6 @@ use crate::stand_in::Stop;
 
 /// A run is suspect if the recording made more than this many times its calls.
 const MAX_RECORDED_PER_CALL: usize = 10;
-/// Replies are late if they take this share longer than planned, and this many seconds longer on average.
-const LATE_SHARE: f64 = 0.15;
-const LATE_SECONDS: f64 = 0.1;
 /// Frameworks send usage statistics and traces to these domains in the background, and go on if that fails.
 const TELEMETRY_DOMAINS: [&str; 12] = [
     "telemetry.crewai.com",
@@ -125,23 +121,4 @@ fn is_own_code(file: &Path) -> bool {
     let text = file.to_string_lossy();
     let is_library = LIBRARY_FOLDERS.iter().any(|folder| text.contains(folder)) || text.contains("/lib/python3");
     !is_library && !text.contains("/_brooks_record/") && !text.starts_with("<frozen")
-}
-
-/// Compares the summed times of the calls with those that the stand-in had planned.
-pub(super) fn late_replies(calls: usize, planned: f64, measured: f64) -> Option<Remark> {
-    let count = calls as f64;
-    let is_late = calls > 0 && measured - planned > (LATE_SHARE * planned).max(LATE_SECONDS * count);
-    is_late.then(|| Remark::LateReplies { measured_s: measured / count, planned_s: planned / count })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::late_replies;
-
-    #[test]
-    fn replies_are_late_only_beyond_both_limits() {
-        for (planned, measured, is_late) in [(10.0, 12.0, true), (10.0, 11.2, false), (1.0, 1.9, false)] {
-            assert_eq!(late_replies(10, planned, measured).is_some(), is_late, "{planned} {measured}");
-        }
-    }
 }

@@ -6,6 +6,10 @@ use super::proxy::Refusals;
 use super::timekeeper::ClockRemark;
 use crate::recorder::{Difference, HookReport, RecordedProgram};
 
+/// Replies are late if they take this share longer than planned, and this many seconds longer on average.
+const LATE_SHARE: f64 = 0.15;
+const LATE_SECONDS: f64 = 0.1;
+
 pub enum Event<'a> {
     /// News of the run at this position, which is under way.
     Running(usize, &'a Combination, News),
@@ -56,4 +60,23 @@ pub enum Remark {
     },
     /// The second run of a verification has given other calls, or no result.
     NotRepeated(Option<Difference>),
+}
+
+/// Compares the summed times of the calls with those that the stand-in had planned.
+pub(super) fn late_replies(calls: usize, planned: f64, measured: f64) -> Option<Remark> {
+    let count = calls as f64;
+    let is_late = calls > 0 && measured - planned > (LATE_SHARE * planned).max(LATE_SECONDS * count);
+    is_late.then(|| Remark::LateReplies { measured_s: measured / count, planned_s: planned / count })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::late_replies;
+
+    #[test]
+    fn replies_are_late_only_beyond_both_limits() {
+        for (planned, measured, is_late) in [(10.0, 12.0, true), (10.0, 11.2, false), (1.0, 1.9, false)] {
+            assert_eq!(late_replies(10, planned, measured).is_some(), is_late, "{planned} {measured}");
+        }
+    }
 }

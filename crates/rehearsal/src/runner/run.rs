@@ -1,20 +1,11 @@
 //! One run of the program. It takes a second attempt if the virtual clock is in doubt.
 
-use super::attempt::{Attempt, Job};
+use super::attempt::{Attempt, Company, Job};
 use super::distrust::Distrust;
 use super::events::{Outcome, Remark, Run};
 use super::timekeeper::{ClockRemark, Span};
 use crate::clock::Jumps;
 use crate::launch::LaunchError;
-
-/// Which runs come before a run, or beside it.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Company {
-    /// It is the first run of the rehearsal, and goes alone.
-    First,
-    Alone,
-    SideBySide,
-}
 
 pub(super) enum Verdict {
     Done {

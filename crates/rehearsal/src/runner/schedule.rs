@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{SyncSender, sync_channel};
 
-use super::attempt::Job;
+use super::attempt::{Company, Job};
 use super::combination::Combination;
 use super::events::{Event, News, Outcome, Run};
-use super::run::{self, Company, Verdict};
+use super::run::{self, Verdict};
 use super::settings::{Settings, Shared};
 use crate::calls::Axes;
 use crate::launch::LaunchError;
