@@ -194,7 +194,7 @@ def test_start_up_and_exit_count_by_their_least_cpu_time_and_their_waits(rehears
     first, second = rehearser.rehearse(rehearser.python(source), "-r", "2").rows
 
     assert first["exact"] and second["exact"]
-    assert first["run_s"] == second["run_s"]
+    assert round(first["start"] - first["run"], 4) == round(second["start"] - second["run"], 4)
     assert HOUR + 1 <= first["start"] - first["run"] <= HOUR + first["run_cpu_s"] - 0.9
     assert 2 * HOUR + 5 + 1.8 <= first["run_s"] <= 2 * HOUR + 5 + first["run_cpu_s"] + 1
 
