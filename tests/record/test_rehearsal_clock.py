@@ -25,7 +25,7 @@ NODE_IMPORTS = """
 import { execFileSync, execSync } from "node:child_process";
 import fs from "node:fs";
 import http from "node:http";
-import { setInterval as ticks, setTimeout as pause } from "node:timers/promises";
+import { setInterval as every, setTimeout as pause } from "node:timers/promises";
 import vm from "node:vm";
 const ask = async () => (await fetch(CHAT, post("gpt-4o-mini"))).json();
 """
@@ -436,11 +436,15 @@ NODE_WAITS = {
           const request = http.request(CHAT, { method: "POST", timeout: 9999e3 });
           request.on("response", (response) => response.resume().on("end", resolve)).end(post("gpt-4o-mini").body);
         });
-        await pause(3600e3);
+        await pause(3595e3);
     """,
     "promised interval": """
         let count = 0;
-        for await (const _ of ticks(1200e3)) if (++count === 3) break;
+        for await (const _ of every(1200e3)) if (++count === 3) break;
+    """,
+    "garbage": """
+        for (let i = 0, kept = []; i < 1e6; i++) kept.push({ i });
+        await pause(3600e3);
     """,
     "short timers": """
         for (let i = 0; i < 100; i++) await pause(0);

@@ -1,6 +1,9 @@
 // Notes each HTTP attempt at a model, for `brooks record`. It hooks `fetch` and `node:http`, which `node:https` uses.
 "use strict";
 
+if (process.env.BROOKS_CHANCE) require("./chance.cjs").seedChance();
+startVirtualClock();
+
 const { IS_REHEARSAL, begin, finishOpenCalls, report, safely } = require("./calls.cjs");
 const { watchingQueue } = require("./dispatchers.cjs");
 const { watchSockets } = require("./sockets.cjs");
@@ -281,8 +284,6 @@ function startVirtualClock() {
   }
 }
 
-if (process.env.BROOKS_CHANCE) require("./chance.cjs").seedChance();
-startVirtualClock();
 const PATCHES = { fetch: patchFetch, "node:http": patchHttp, "node:net": watchSockets, WebSocket: watchWebSockets };
 for (const [name, patch] of Object.entries(PATCHES)) {
   try {

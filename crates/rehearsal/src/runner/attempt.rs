@@ -16,7 +16,7 @@ use super::process::{self, Process};
 use super::process_tree::ProcessTree;
 use super::proxy::Proxy;
 use super::settings::Shared;
-use super::timekeeper::{ClockRemark, without_v8_timer};
+use super::timekeeper::ClockRemark;
 use super::working_copy::WorkingCopy;
 use crate::calls::ClockKind;
 use crate::clock::{Clock, Contact, Findings, Judge, Jumps, QuietLimit, Setup};
@@ -111,7 +111,7 @@ impl Job<'_> {
         let preparation = preparation.map(|command| self.execute(command?, Jumps::Never, &mut sandbox)).transpose()?;
         let mut program = None;
         if preparation.as_ref().is_none_or(|preparation| preparation.code == Some(0)) {
-            let mut command = self.command(jumps, sandbox.copy.as_ref());
+            let mut command = self.command(sandbox.copy.as_ref());
             environment::seed_chance(&mut command, self.combination.conditions.seed);
             program = Some(self.execute(command, jumps, &mut sandbox)?);
         }
@@ -159,9 +159,8 @@ impl Job<'_> {
         Ok(process::in_shell(&line))
     }
 
-    fn command(&self, jumps: Jumps, copy: Option<&WorkingCopy<'_>>) -> Command {
-        let words = self.shared.settings.words.iter().map(|word| self.combination.fill_word(word)).collect();
-        let words = without_v8_timer(words, jumps).into_iter();
+    fn command(&self, copy: Option<&WorkingCopy<'_>>) -> Command {
+        let words = self.shared.settings.words.iter().map(|word| self.combination.fill_word(word));
         let Some(copy) = copy else { return command::command(words) };
         command::command(words.map(|word| copy.argument(&word)))
     }

@@ -1,7 +1,5 @@
 //! Chooses the clock of each run. `crate::clock` is the clock itself.
 
-use std::ffi::OsString;
-use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::clock::{Contact, Findings, FlowCause, Jumps, Obstacle, can_jump};
@@ -113,14 +111,4 @@ impl Timekeeper {
     pub(super) fn note_comparison(&self) {
         self.has_compared.store(true, Ordering::SeqCst);
     }
-}
-
-/// Adds a flag to a command that starts with `node`, which Node accepts neither in `NODE_OPTIONS` nor later. Without it,
-/// V8 sets a timer of 8 s after a full garbage collection, and that time passes really.
-pub(super) fn without_v8_timer(mut words: Vec<OsString>, jumps: Jumps) -> Vec<OsString> {
-    let is_node = words.first().is_some_and(|program| Path::new(program).ends_with("node"));
-    if is_node && jumps != Jumps::Never {
-        words.insert(1, "--no-memory-reducer".into());
-    }
-    words
 }

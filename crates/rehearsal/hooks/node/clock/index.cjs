@@ -7,13 +7,14 @@ const { isMainThread } = require("node:worker_threads");
 const { setSlot } = require("./board.cjs");
 
 const HOUSEKEEPING = -1;
+// The judge takes a timeout of this length for none.
+const NEVER_MS = 2_000_000_000;
 
-/** V8 has timers of its own, which would prevent all jumps. */
+/** V8 has timers of its own, which would take real time. It sets the first one as soon as the heap grows. */
 function exemptV8() {
-  // brooks may have added this flag, and a worker would refuse it.
-  process.execArgv = process.execArgv.filter((flag) => flag !== "--no-memory-reducer");
-  // Without that flag, this at least prevents the timer of 8 s that V8 sets at the start.
-  require("node:v8").setFlagsFromString("--no-memory-reducer-for-small-heaps");
+  const { setFlagsFromString } = require("node:v8");
+  setFlagsFromString(`--gc-memory-reducer-start-delay-ms=${NEVER_MS}`);
+  setFlagsFromString(`--memory-reducer-delay-ms=${NEVER_MS}`);
 
   // The second thread runs the delayed tasks. The folder lists the threads in the order of their creation.
   const threads = opendirSync("/proc/self/task");
@@ -23,10 +24,10 @@ function exemptV8() {
   if (second) setSlot(Number(second.name), HOUSEKEEPING);
 }
 
+if (isMainThread) exemptV8();
 // Each of these modules keeps the functions that the ones before it have replaced.
 require("./readings.cjs").shiftClocks();
 require("./timers.cjs").patchTimers();
 require("./schedule.cjs").openBell();
 require("./contacts.cjs").watchContacts();
 syncBuiltinESMExports();
-if (isMainThread) exemptV8();

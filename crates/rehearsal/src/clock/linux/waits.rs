@@ -11,6 +11,8 @@ use super::board::{Board, Slot};
 use super::proc::{self, Target};
 
 pub(super) const KNOWS_PROCESSOR: bool = cfg!(any(target_arch = "x86_64", target_arch = "aarch64"));
+/// A longer timeout counts as none. Node's hook postpones the timers of V8 beyond it.
+const ENDLESS_MILLISECONDS: i32 = 1_000_000_000;
 
 #[derive(Clone, Copy)]
 enum Call {
@@ -58,7 +60,7 @@ impl Waits<'_> {
         let descriptor = arguments[0] as i32;
         let timeout = arguments[3];
         // The argument is a C `int`, and a negative one means no timeout.
-        let is_endless_epoll = (timeout as u32).cast_signed().is_negative();
+        let is_endless_epoll = !(0..ENDLESS_MILLISECONDS).contains(&(timeout as i32));
 
         let is_internal = match (call(number), self.board.slot(thread)) {
             (Call::Poll, Slot::Until(time)) => return Ok(Wait::Until(time)),
