@@ -77,11 +77,13 @@ def test_each_rate_limit_is_enforced_in_its_own_run(rehearser):
 
 
 def test_repeats_give_ranges_and_say_what_they_leave_out(rehearser, debate):
-    result = rehearser.rehearse([*debate, "{n}", "1"], "-r", "3", *JSON, sizes="8")
+    # Nine calls use all six replies, and three of them twice. The seed chooses those.
+    rehearser.set_call_times(1, 2, 4, 8, 16, 32)
+    result = rehearser.rehearse([*debate, "{n}", "9"], "-r", "3", *JSON, sizes="1")
 
     [row] = answer_of(result)["rows"]
     assert row["runs"] == 3
-    assert row["makespan_s.min"] < row["makespan_s.max"]
+    assert row["makespan_s.min"] + 1 < row["makespan_s.max"]
     assert "chance of the recording" in result.stderr
 
 
@@ -133,8 +135,8 @@ def test_ctrl_c_keeps_every_finished_run_of_a_long_sweep(rehearser):
     command = rehearser.record_one_call("""
         if sys.argv[1] == "15":
             open(os.environ["REAL_FOLDER"] + "/waiting", "w").write("yes")
-            import threading
-            threading.Event().wait()
+            import subprocess
+            subprocess.run(["sleep", "600"])
     """)
     process = rehearser.start_rehearsal([*command, "{case}"], "--axis", "case=1..20")
     wait_for(rehearser.folder / "waiting")
