@@ -69,7 +69,7 @@ class Rehearser(Recorder):
         super().__init__(folder, server)
         self.provider = server
         self.proxy = proxy
-        # A rehearsed program runs in a copy, and can report to the test through this folder.
+        # A rehearsed program runs in a copy, and may write to this folder if its source names the variable.
         self.environment["REAL_FOLDER"] = str(folder)
         for name in ("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "NODE_EXTRA_CA_CERTS"):
             self.environment[name] = str(certificate)
@@ -120,7 +120,10 @@ class Rehearser(Recorder):
             value = "" if name == "NO_PROXY" else self.proxy.url
             self.environment |= {name: value, name.lower(): value}
         self.provider.connections = 0
-        return self.brooks("rehearse", REPLIES, "-n", sizes, *options, "--", *command)
+        sources = [path.read_text() for path in self.folder.glob("job.*") if path.name != REPLIES]
+        if any("REAL_FOLDER" in text for text in (*sources, *command, *options)):
+            options += ("--allow-write", self.environment["REAL_FOLDER"])
+        return self.brooks("rehearse", REPLIES, *(["-n", sizes] if sizes else []), *options, "--", *command)
 
     def rehearse(self, command: list[str], *options: str, sizes: str = "1") -> Result:
         """Rehearses, and checks that neither the provider nor the proxy has seen a connection."""

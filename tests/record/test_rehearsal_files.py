@@ -75,8 +75,7 @@ def test_packages_and_large_folders_are_linked(rehearser: Rehearser) -> None:
         assert not any(map(os.path.islink, ["web", "data", "data/small.txt"]))
         assert os.path.getsize("data/raw/corpus") == 10**9
     """)
-
-    assert "so the program can change them: data/raw " in assert_rehearses(rehearser, command)
+    assert_rehearses(rehearser, command)
 
 
 def test_times_and_modes_are_kept_and_pipes_and_temporary_files_are_skipped(rehearser: Rehearser) -> None:

@@ -10,7 +10,7 @@ const { join } = require("node:path");
 // A process adds this to the seed, so that those it starts know that they are not the program itself.
 const CHILD_MARK = "+";
 // The names of these folders differ from run to run.
-const FOLDER_VARIABLES = ["BROOKS_COPY", "TMPDIR"];
+const FOLDER_VARIABLES = ["BROOKS_SANDBOX", "TMPDIR"];
 
 const seed = String(process.env.BROOKS_CHANCE);
 // A child is known by its arguments. Those of the program are left out, so that all sizes share their random numbers.

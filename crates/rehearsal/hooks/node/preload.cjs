@@ -284,6 +284,7 @@ function startVirtualClock() {
   }
 }
 
+if (process.env.BROOKS_SANDBOX) require("./writes.cjs").guardWrites();
 const PATCHES = { fetch: patchFetch, "node:http": patchHttp, "node:net": watchSockets, WebSocket: watchWebSockets };
 for (const [name, patch] of Object.entries(PATCHES)) {
   try {

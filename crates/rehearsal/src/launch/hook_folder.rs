@@ -44,6 +44,7 @@ const HOOKS: &[(&str, &str)] = hooks![
     "node/stand_in.cjs",
     "node/steps.cjs",
     "node/stopwatch.cjs",
+    "node/writes.cjs",
     "python/_brooks_record/__init__.py",
     "python/_brooks_record/call_paths.py",
     "python/_brooks_record/calls.py",
@@ -68,6 +69,7 @@ const HOOKS: &[(&str, &str)] = hooks![
     "python/_brooks_record/taps.py",
     "python/_brooks_record/wire.py",
     "python/_brooks_record/working_copy.py",
+    "python/_brooks_record/writes.py",
     "python/sitecustomize.py",
 ];
 

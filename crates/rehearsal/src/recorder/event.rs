@@ -1,6 +1,7 @@
 //! The events that the hooks write. They only pass from a hook to the command that embeds it, so they may change.
 
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -24,6 +25,8 @@ pub(super) enum Event {
     Refused(String),
     /// A connection to the named host has failed while replies were recorded.
     Unreachable(String),
+    /// A rehearsal has refused a write to this path.
+    RefusedWrite(PathBuf),
     Serving(ServedPort),
     Unrecorded(UnrecordedApi),
     Call(Box<CallEvent>),

@@ -28,6 +28,7 @@ mod totals;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Result as IoResult, Write};
+use std::path::PathBuf;
 
 use self::call::Call;
 use self::event::{Event, Status};
@@ -62,6 +63,8 @@ pub struct HookReport {
     pub damaged: usize,
     /// The number of connections that a rehearsal refused, by host.
     pub refused: BTreeMap<String, usize>,
+    /// The paths outside its copy to which a rehearsed program tried to write.
+    pub refused_writes: BTreeSet<PathBuf>,
     /// The hosts that the program could not reach while its replies were recorded.
     pub unreachable: BTreeSet<String>,
     pub unrecorded: BTreeSet<UnrecordedApi>,
@@ -120,6 +123,7 @@ impl RecordedProgram {
                 Some(Event::Skipped(_)) => hooks.skipped += 1,
                 Some(Event::Refused(host)) => *hooks.refused.entry(host).or_default() += 1,
                 Some(Event::Unreachable(host)) => drop(hooks.unreachable.insert(host)),
+                Some(Event::RefusedWrite(path)) => drop(hooks.refused_writes.insert(path)),
                 Some(Event::Serving(port)) => drop(served.insert(port)),
                 Some(Event::Unrecorded(api)) => drop(hooks.unrecorded.insert(api)),
                 None => hooks.damaged += 1,

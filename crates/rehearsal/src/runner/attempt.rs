@@ -1,6 +1,7 @@
 //! One try at a run, with its `--prepare`, in its own copy of the working folder and behind its own servers.
 
 use std::cell::Cell;
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::process::Command;
 use std::sync::Arc;
@@ -60,13 +61,27 @@ impl Attempt {
     pub(super) fn can_share(&self) -> bool {
         self.findings.is_exact && !self.findings.is_exclusive
     }
+
+    /// The writes are the likely cause if the program has failed, or has ended without its calls.
+    fn refuse_writes(&mut self, paths: BTreeSet<PathBuf>) {
+        use Distrust::{FewCalls, NoCalls, PreparationFailed, ProgramFailed};
+        self.outcome = match std::mem::replace(&mut self.outcome, Outcome::Interrupted) {
+            Outcome::Distrusted(
+                end @ (PreparationFailed { .. } | ProgramFailed { .. } | NoCalls | FewCalls { .. }),
+            ) => Outcome::Distrusted(Distrust::RefusedWrites { paths, ending: Box::new(end) }),
+            other => {
+                self.remarks.push(Remark::RefusedWrites(paths));
+                other
+            }
+        };
+    }
 }
 
 /// What the program shares with its `--prepare`. The processes come first, so that they are dropped first.
 struct Sandbox<'a> {
     processes: ProcessTree,
     proxy: Proxy,
-    copy: Option<WorkingCopy<'a>>,
+    copy: WorkingCopy<'a>,
     /// Runs with one seed draw the same "random" names, so each has its own folder for temporary files.
     temporary: TempDir,
 }
@@ -106,26 +121,34 @@ impl Job<'_> {
             return Ok(attempt);
         }
 
-        let preparation = settings.prepare.as_ref().map(|line| self.preparation(line, sandbox.copy.as_ref()));
+        let preparation = settings.prepare.as_ref().map(|line| self.preparation(line, &sandbox.copy));
         // The times that `--prepare` stores must not lie in the program's future.
         let preparation = preparation.map(|command| self.execute(command?, Jumps::Never, &mut sandbox)).transpose()?;
         let mut program = None;
         if preparation.as_ref().is_none_or(|preparation| preparation.code == Some(0)) {
-            let mut command = self.command(sandbox.copy.as_ref());
+            let mut command = self.command(&sandbox.copy);
             environment::seed_chance(&mut command, self.combination.conditions.seed);
             program = Some(self.execute(command, jumps, &mut sandbox)?);
         }
         drop(sandbox.processes);
 
         let mut refusals = sandbox.proxy.refusals();
+        let mut refused_writes = BTreeSet::new();
         for (execution, is_program) in [(preparation, false), (program, true)] {
             let Some(execution) = execution else { continue };
             let calls = execution.hooks.read(settings.catalogue)?;
             for (host, &connections) in &calls.hooks.refused {
                 refusals.add(host, connections);
             }
+            refused_writes.extend(calls.hooks.refused_writes.iter().cloned());
             attempt.outcome =
                 if is_program { self.judge(execution, calls, &mut attempt) } else { judge_preparation(execution) };
+        }
+
+        // Another run may have taken the same name in the shared temporary folder.
+        attempt.findings.is_exclusive |= !refused_writes.is_empty() || !sandbox.copy.shared_files().is_empty();
+        if !refused_writes.is_empty() {
+            attempt.refuse_writes(refused_writes);
         }
 
         refusals.separate_models(&self.shared.network.providers);
@@ -143,25 +166,22 @@ impl Job<'_> {
     }
 
     fn sandbox(&self) -> Result<Sandbox<'_>, LaunchError> {
-        let plan = self.shared.settings.copy_plan.as_ref();
         Ok(Sandbox {
-            copy: plan.map(|plan| WorkingCopy::create(plan, &|| self.is_interrupted())).transpose()?,
+            copy: WorkingCopy::create(&self.shared.settings.copy_plan, &|| self.is_interrupted())?,
             proxy: Proxy::start(&self.shared.network).map_err(LaunchError::cannot_listen)?,
             processes: ProcessTree::new().map_err(|error| LaunchError::Io { path: "sh".into(), error })?,
             temporary: private_folder("brooks-")?,
         })
     }
 
-    fn preparation(&self, line: &str, copy: Option<&WorkingCopy<'_>>) -> Result<Command, LaunchError> {
+    fn preparation(&self, line: &str, copy: &WorkingCopy<'_>) -> Result<Command, LaunchError> {
         let line = self.combination.fill(line);
-        let Some(copy) = copy else { return Ok(process::in_shell(&line)) };
         let line = copy.shell_line(&line).ok_or(LaunchError::PathInPreparation)?;
         Ok(process::in_shell(&line))
     }
 
-    fn command(&self, copy: Option<&WorkingCopy<'_>>) -> Command {
+    fn command(&self, copy: &WorkingCopy<'_>) -> Command {
         let words = self.shared.settings.words.iter().map(|word| self.combination.fill_word(word));
-        let Some(copy) = copy else { return command::command(words) };
         command::command(words.map(|word| copy.argument(&word)))
     }
 
@@ -177,10 +197,8 @@ impl Job<'_> {
         command.env("BROOKS_STAND_IN", stand_in.server.variable());
         environment::replace_keys(command, &replies.index);
         environment::guard_network(command, &self.shared.network, &sandbox.proxy);
-        if let Some(copy) = &sandbox.copy {
-            copy.enter(command);
-            command.env("TMPDIR", sandbox.temporary.path());
-        }
+        sandbox.copy.enter(command);
+        command.env("TMPDIR", sandbox.temporary.path());
         Ok(stand_in)
     }
 
@@ -190,6 +208,11 @@ impl Job<'_> {
         hooks.add_hooks_to(&mut command)?;
         let stopwatch = RunClock::start();
         let stand_in = self.connect(&mut command, jumps, sandbox)?;
+        let writable = sandbox.copy.limit_writes(&mut command, [hooks.path(), sandbox.temporary.path()]);
+        cfg_select! {
+            unix => sandbox.processes.writable = writable,
+            _ => drop(writable),
+        }
         let setup = Setup {
             clock: stand_in.clock().clone(),
             jumps,

@@ -1,7 +1,7 @@
 //! Why a run cannot be trusted, and so gets no row.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::proxy::Refusals;
 use crate::clock::{Place, Stall};
@@ -56,6 +56,11 @@ pub enum Distrust {
     RefusedModel(BTreeSet<String>),
     /// Tools could not reach these hosts, so their time and their results are missing.
     RefusedTools(BTreeMap<String, usize>),
+    /// The program could not write to these paths outside its copy, and has then ended in this way.
+    RefusedWrites {
+        paths: BTreeSet<PathBuf>,
+        ending: Box<Distrust>,
+    },
     /// The hooks could not write all calls, so the run would look faster and cheaper than it was.
     LostCalls,
     /// These calls were answered by something other than the stand-in.

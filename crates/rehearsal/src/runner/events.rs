@@ -1,5 +1,8 @@
 //! What a rehearsal reports to its caller. The caller puts it into words.
 
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
 use super::combination::Combination;
 use super::distrust::Distrust;
 use super::proxy::Refusals;
@@ -58,6 +61,8 @@ pub enum Remark {
         refusals: Refusals,
         has_escaped: bool,
     },
+    /// The program could not write to these paths outside its copy, and has gone on.
+    RefusedWrites(BTreeSet<PathBuf>),
     /// The second run of a verification has given other calls, or no result.
     NotRepeated(Option<Difference>),
 }

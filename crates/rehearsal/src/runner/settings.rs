@@ -20,8 +20,7 @@ pub struct Settings {
     pub prepare: Option<String>,
     pub replies: Arc<Replies>,
     pub catalogue: Catalogue,
-    /// `None` if the program runs in the working folder itself.
-    pub copy_plan: Option<CopyPlan>,
+    pub copy_plan: CopyPlan,
     /// How the program's tools reach other machines. Without it, they cannot.
     pub routes: Option<Routes>,
     pub jumps: Jumps,
@@ -50,6 +49,6 @@ impl Shared {
 
     /// Returns true if a run cannot meet another one through files or other machines.
     pub(super) fn isolates_runs(&self) -> bool {
-        self.settings.copy_plan.is_some() && self.network.routes.is_none()
+        !self.settings.copy_plan.allows_real_writes() && self.network.routes.is_none()
     }
 }

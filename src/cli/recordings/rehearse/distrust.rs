@@ -1,11 +1,13 @@
 //! Says why a run has no result.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
+use std::path::{Path, PathBuf};
 
 use super::no_reply;
 use crate::cli::recordings::record::output::shown;
 use crate::cli::recordings::record::summary;
+use crate::cli::terminal::console::shell_os_word;
 use crate::clock::Place;
 use crate::problem::{first_few, one_line, plural};
 use crate::replies::ReplyFile;
@@ -18,10 +20,19 @@ const MAX_NAMED_PLACES: usize = 5;
 
 const CACHE: &str = "If the program has a cache or resumes from its own files, clear them before each size with \
     --prepare COMMAND.";
+/// Programs report in these words that the kernel has refused a write.
+const DENIALS: [&str; 4] = ["permission denied", "eacces", "readonly database", "unable to open database"];
 const STOPPED: &str = "Its calls may have reached the provider, so the rehearsal stops here.";
 
 pub(super) fn describe(distrust: &Distrust, run: &Combination, file: &ReplyFile) -> String {
-    let reason = match distrust {
+    format!("No result at {run}: {}", reason(distrust, run, file))
+}
+
+pub(super) fn reason(distrust: &Distrust, run: &Combination, file: &ReplyFile) -> String {
+    match distrust {
+        Distrust::RefusedWrites { paths, ending } => {
+            format!("brooks {}.\nAfter that, {}", describe_writes(paths), reason(ending, run, file))
+        }
         Distrust::Stopped(stop) => describe_stop(stop, run.size(), file),
         Distrust::Stalled { quiet_seconds, places } => describe_stall(*quiet_seconds, places),
         Distrust::PreparationFailed { code, last_lines } => {
@@ -62,8 +73,17 @@ pub(super) fn describe(distrust: &Distrust, run: &Combination, file: &ReplyFile)
         Distrust::FewCalls { made, recorded } => {
             format!("the program made only {}, and the recording has {recorded}. {CACHE}", plural(*made, "call"))
         }
-    };
-    format!("No result at {run}: {reason}")
+    }
+}
+
+pub(super) fn describe_writes(paths: &BTreeSet<PathBuf>) -> String {
+    // Many programs write a new file beside the old one, so they need the folder.
+    let folder = paths.first().and_then(|path| path.ancestors().skip(1).find(|folder| folder.is_dir()));
+    format!(
+        "refused a write outside the copy, to {}. To let the program change the real files, add --allow-write {}",
+        first_few(paths.iter().map(|path| shown(path)), MAX_NAMED_PLACES).join(", "),
+        shell_os_word(folder.unwrap_or(Path::new("PATH")).as_os_str())
+    )
 }
 
 fn describe_stop(stop: &Stop, size: u32, file: &ReplyFile) -> String {
@@ -84,6 +104,10 @@ fn quoted(last_lines: &[String]) -> String {
     let mut text = String::from(if last_lines.is_empty() { "" } else { " Its output ends with:" });
     for line in last_lines {
         let _ = write!(text, "\n  | {line}");
+    }
+    let lowercase = text.to_lowercase();
+    if DENIALS.iter().any(|words| lowercase.contains(words)) && !text.contains("brooks rehearse refused") {
+        text.push_str("\nA rehearsal cannot write outside its copy. If that is the cause, add --allow-write PATH.");
     }
     text
 }

@@ -40,12 +40,10 @@ use crate::commands::SeriesOptions;
 use crate::experiment::scenario_notes::NO_EFFECT;
 use crate::launch::LaunchError;
 use crate::prediction::series::SeriesCurves;
-use crate::problem::{Note, first_few};
+use crate::problem::Note;
 use crate::replies::{ReplyFile, ReplyFileError};
 use crate::runner::{CopyPlan, Rehearsal, Routes, Settings};
 use crate::stand_in::Replies;
-
-const MAX_NAMED_FOLDERS: usize = 10;
 
 #[derive(Debug, clap::Args)]
 #[command(override_usage = "brooks rehearse FILE -n SIZES [OPTIONS] -- COMMAND...", after_help = EXAMPLE)]
@@ -78,6 +76,9 @@ pub(in crate::cli) struct RehearseCommand {
     /// Run in the working folder itself, instead of a fresh copy for each run
     #[arg(long)]
     in_place: bool,
+    /// Let the program change this real file or folder; repeatable
+    #[arg(long, value_name = "PATH")]
+    allow_write: Vec<PathBuf>,
     /// Most runs at once; only exact runs share the cores [default: all cores, or 1 with -v]
     #[arg(short, long, value_parser = threads)]
     threads: Option<usize>,
@@ -106,7 +107,7 @@ impl RehearseCommand {
         SeriesOptions { deadline: self.deadline.clone(), budget: self.budget.clone(), model: self.model.clone() }
     }
 
-    /// Returns what the runs share. Unless they run in place, it also plans the copy of the working folder.
+    /// Returns what the runs share. It also plans the copy of the working folder.
     fn settings(&self, console: &Console, replies: &Arc<Replies>) -> Result<Settings, Failure> {
         let routes = self.allow_network.then(Routes::from_environment).transpose();
         // The output of several programs at once would be unreadable.
@@ -191,24 +192,23 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_
     if failures.is_empty() { Ok(()) } else { Err(Failure::Finding(failures.join("\n"))) }
 }
 
-/// Says where the program will run, and plans the copy unless that is the working folder itself.
-fn plan_copy(console: &Console, args: &RehearseCommand) -> Result<Option<CopyPlan>, Failure> {
-    if args.in_place {
-        console.status(
-            "The program really runs: its tools act, and its files and caches get replies that may belong to other \
-             prompts.",
-        );
-        return Ok(None);
+/// Says where the program will run, and plans its copy.
+fn plan_copy(console: &Console, args: &RehearseCommand) -> Result<CopyPlan, Failure> {
+    let mut allowed = Vec::new();
+    for path in &args.allow_write {
+        allowed.push(dunce::canonicalize(path).map_err(|error| {
+            Failure::Usage(format!("--allow-write {}: {error}; name a file or a folder that exists", shown(path)))
+        })?);
     }
 
-    let plan = CopyPlan::for_current_folder().map_err(|error| LaunchError::CannotCopy { path: ".".into(), error })?;
-    console.status("The program really runs, and its tools act. Each run gets a fresh copy of this folder.");
-    let large = first_few(plan.large_folders().into_iter().map(shown), MAX_NAMED_FOLDERS).join(", ");
-    if !large.is_empty() {
-        let text = format!("large folders are linked instead of copied, so the program can change them: {large}");
-        console.tell(Note::new("rehearsal", text));
-    }
-    Ok(Some(plan))
+    let plan = CopyPlan::for_current_folder(args.in_place, allowed);
+    let plan = plan.map_err(|error| LaunchError::CannotCopy { path: ".".into(), error })?;
+    console.status(if args.in_place {
+        "The program really runs: its tools act, and its files and caches get replies that may belong to other prompts."
+    } else {
+        "The program really runs, and its tools act. Each run gets a fresh copy of this folder."
+    });
+    Ok(plan)
 }
 
 fn print_series(console: &Console, args: &RehearseCommand) -> CommandResult {

@@ -1,6 +1,6 @@
 //! Words the remarks on a run that may still have a result.
 
-use super::distrust::first_hosts;
+use super::distrust::{describe_writes, first_hosts};
 use crate::cli::recordings::record::summary;
 use crate::problem::{Note, one_line, plural};
 use crate::recorder::{CallFacts, Difference};
@@ -23,6 +23,7 @@ pub(super) fn notes(run: &Combination, remark: &Remark) -> Vec<Note> {
         Remark::Refused { refusals, has_escaped } => {
             note_on_refusals(run, refusals, *has_escaped).into_iter().collect()
         }
+        Remark::RefusedWrites(paths) => vec![Note::warning("rehearsal", describe_writes(paths))],
         Remark::NotRepeated(_) => Vec::new(),
     }
 }

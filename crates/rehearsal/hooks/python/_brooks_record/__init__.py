@@ -152,6 +152,10 @@ def install() -> None:
         from . import guard
 
         sys.addaudithook(guard.audit)
+    if os.environ.get("BROOKS_SANDBOX"):
+        from . import writes
+
+        sys.addaudithook(writes.audit)
     if os.environ.get("BROOKS_COPY"):
         from . import working_copy
 

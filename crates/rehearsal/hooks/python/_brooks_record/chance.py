@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 # A process adds this to the seed, so that those it starts know that they are not the program itself.
 CHILD_MARK = "+"
 # The names of these folders differ from run to run.
-FOLDER_VARIABLES = ("BROOKS_COPY", "TMPDIR")
+FOLDER_VARIABLES = ("BROOKS_SANDBOX", "TMPDIR")
 
 seed = os.environ["BROOKS_CHANCE"]
 os.environ["BROOKS_CHANCE"] = seed.rstrip(CHILD_MARK) + CHILD_MARK

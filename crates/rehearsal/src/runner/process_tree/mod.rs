@@ -1,6 +1,8 @@
 //! Owns every process that one run starts, and ends them all when it is dropped, or when brooks itself is killed.
 
 #[cfg(target_os = "linux")]
+mod confinement;
+#[cfg(target_os = "linux")]
 mod descendants;
 #[cfg(unix)]
 mod file_limit;

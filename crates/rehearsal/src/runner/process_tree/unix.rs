@@ -2,6 +2,7 @@
 
 use std::io::{PipeWriter, Result as IoResult};
 use std::os::unix::process::CommandExt;
+use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -25,6 +26,9 @@ pub(in crate::runner) struct ProcessTree {
     #[cfg(target_os = "linux")]
     descendants: Descendants,
     file_limit: FileLimit,
+    /// On Linux, the next command can write only here.
+    #[cfg_attr(not(target_os = "linux"), allow(dead_code, reason = "only Linux enforces it"))]
+    pub(in crate::runner) writable: Vec<PathBuf>,
 }
 
 impl ProcessTree {
@@ -38,6 +42,7 @@ impl ProcessTree {
             watchdog,
             latest: None,
             file_limit: FileLimit::new()?,
+            writable: Vec::new(),
         })
     }
 
@@ -45,9 +50,11 @@ impl ProcessTree {
     pub(in crate::runner) fn spawn(&mut self, command: &mut Command, [out, error]: [PipeWriter; 2]) -> IoResult<u32> {
         self.collect_latest();
         let group = id_of(&self.watchdog).as_raw();
-        let child = self.file_limit.spawn(command, |command| {
-            command.stdin(Stdio::null()).stdout(out).stderr(error).process_group(group).spawn()
-        })?;
+        let start =
+            |command: &mut Command| command.stdin(Stdio::null()).stdout(out).stderr(error).process_group(group).spawn();
+        #[cfg(target_os = "linux")]
+        let start = |command: &mut Command| super::confinement::spawn(&self.writable, command, start);
+        let child = self.file_limit.spawn(command, start)?;
         Ok(self.latest.insert(child).id())
     }
 

@@ -2,10 +2,12 @@
 //!
 //! The temporary folder repeats the path of the original, so `/home/ann/app` becomes `/tmp/brooks-copy-X/home/ann/app`.
 //! Beside each folder on that path are links to its real neighbours, so that `../data` still leads to the data.
+//! The home folder is repeated in the same way. The hooks replace a link before the program writes through it.
 //! `plan` decides once what is copied, and this file carries that out for each run.
 
 mod git;
 mod plan;
+mod writable;
 
 use std::ffi::{OsStr, OsString};
 use std::fs::FileTimes;
@@ -22,6 +24,12 @@ use crate::launch::LaunchError;
 /// These would lead git to the real repository. It sets them for its hooks.
 const GIT_VARIABLES: [&str; 5] =
     ["GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR", "GIT_OBJECT_DIRECTORY"];
+
+/// Besides those with `CACHE` in their names, these variables name folders for caches.
+const CACHE_VARIABLES: [&str; 5] =
+    ["CREWAI_STORAGE_DIR", "HF_HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME", "XDG_STATE_HOME"];
+/// The hooks create a folder here for each entry that the program adds to the shared temporary folder.
+const CLAIMS: &str = ".brooks-claims";
 
 /// The copy is deleted when this is dropped.
 pub(super) struct WorkingCopy<'a> {
@@ -59,6 +67,9 @@ impl<'a> WorkingCopy<'a> {
     }
 
     fn hide_links_from_git(&self) -> IoResult<()> {
+        if self.plan.is_in_place {
+            return Ok(());
+        }
         let project = &self.plan.project;
         let Some(repository) = git::repository_behind(&self.place_of(project).join(".git")) else { return Ok(()) };
         let exclude_file = repository.join("info/exclude");
@@ -76,6 +87,11 @@ impl<'a> WorkingCopy<'a> {
 
     /// Makes a command run in the copy.
     pub(super) fn enter(&self, command: &mut Command) {
+        self.give_private_home(command);
+        if self.plan.is_in_place {
+            return;
+        }
+
         let working_folder = self.place_of(&self.plan.working_folder);
         command.current_dir(&working_folder).env("PWD", &working_folder);
 
@@ -89,9 +105,54 @@ impl<'a> WorkingCopy<'a> {
         }
     }
 
+    fn give_private_home(&self, command: &mut Command) {
+        let Some(home) = &self.plan.home else { return };
+        command.env("HOME", self.place_of(home));
+        for (name, value) in std::env::vars_os() {
+            let is_cache = name.to_str().is_some_and(|name| {
+                CACHE_VARIABLES.contains(&name) || (name.contains("CACHE") && name != "PYTHONPYCACHEPREFIX")
+            });
+            if is_cache && let Some(path) = without_links(Path::new(&value)) {
+                command.env(name, self.place_of(&path));
+            }
+        }
+
+        // tiktoken has downloaded its tables to the temporary folder, of which each run has its own.
+        let tables = self.plan.temporary.join("data-gym-cache");
+        if tables.is_dir() && std::env::var_os("DATA_GYM_CACHE_DIR").is_none() {
+            command.env("DATA_GYM_CACHE_DIR", tables);
+        }
+    }
+
+    /// Tells the hooks of a command where it may write, and returns what the kernel must allow.
+    pub(super) fn limit_writes(&self, command: &mut Command, own_folders: [&Path; 2]) -> Vec<PathBuf> {
+        let mut paths = writable::real_paths(self.plan, Path::new(command.get_program()));
+        paths.push(self.folder.path().to_owned());
+        paths.extend(own_folders.into_iter().filter_map(|folder| dunce::canonicalize(folder).ok()));
+        let listed = paths.iter().filter(|path| std::env::join_paths([path]).is_ok());
+        command.env("BROOKS_WRITABLE", std::env::join_paths(listed).unwrap_or_default());
+        command.env("BROOKS_SANDBOX", self.folder.path());
+
+        if let Some(folder) = writable::shared_temporary(self.plan) {
+            command.env("BROOKS_SHARED_TEMPORARY", &folder);
+            paths.push(folder);
+        }
+        paths
+    }
+
+    /// Returns the entries that the program has added to the shared temporary folder.
+    pub(super) fn shared_files(&self) -> Vec<PathBuf> {
+        let Some(folder) = writable::shared_temporary(self.plan) else { return Vec::new() };
+        let claims = self.folder.path().join(CLAIMS).read_dir().into_iter().flatten().flatten();
+        claims.map(|claim| folder.join(claim.file_name())).collect()
+    }
+
     /// Points the full paths into the project in a line of the shell at the copy. Returns `None` if the line has such a
     /// path and the shell would split the path of the copy.
     pub(super) fn shell_line(&self, line: &str) -> Option<String> {
+        if self.plan.is_in_place {
+            return Some(line.to_owned());
+        }
         let project = self.plan.project.to_string_lossy();
         let copy = self.place_of(&self.plan.project);
         let is_in_name = |c: char| c.is_alphanumeric() || "._-".contains(c);
@@ -162,6 +223,14 @@ impl<'a> WorkingCopy<'a> {
             }
             Step::GitObjects => git::borrow_objects(original, &place),
             Step::GitPointer => git::copy_pointer(original, &place, &|path| self.redirected(path)),
+        }
+    }
+}
+
+impl Drop for WorkingCopy<'_> {
+    fn drop(&mut self) {
+        for path in self.shared_files() {
+            let _ = std::fs::remove_file(&path).or_else(|_| std::fs::remove_dir_all(&path));
         }
     }
 }

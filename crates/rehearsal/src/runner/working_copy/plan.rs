@@ -6,6 +6,7 @@ use std::io::{Error, Result as IoResult};
 use std::path::{Path, PathBuf};
 
 use super::git;
+use super::writable;
 
 /// A subfolder is linked if it has about this many bytes or entries, either of which takes around a second to copy.
 /// Efforts are measured in such folders.
@@ -14,6 +15,19 @@ const LARGE_ENTRIES: f64 = 10_000.0;
 const LARGE_EFFORT: f64 = 1.0;
 /// A linked folder adds this effort to its parent. A tree of many large folders is thus linked whole, and not read.
 const LINKED_EFFORT: f64 = 0.1;
+
+/// Programs add their caches to these folders of the home folder, so the copy has real folders in their place.
+const HOME_FOLDERS: [&str; 9] = [
+    "",
+    ".cache",
+    ".config",
+    ".local",
+    ".local/share",
+    ".local/state",
+    "Library",
+    "Library/Application Support",
+    "Library/Caches",
+];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Step {
@@ -34,6 +48,12 @@ pub struct CopyPlan {
     /// The top of the git worktree, or else the working folder.
     pub(super) project: PathBuf,
     pub(super) temporary: PathBuf,
+    /// The user's home folder, if the copy has one of its own.
+    pub(super) home: Option<PathBuf>,
+    /// True if the program runs in the real project, so that only the home folder is private.
+    pub(super) is_in_place: bool,
+    /// The real files and folders that the user lets the program change.
+    pub(super) allowed: Vec<PathBuf>,
     /// The project, and the git repositories outside it to which it refers.
     roots: Vec<PathBuf>,
     /// By the full path of the original, so that a folder comes before its entries.
@@ -45,9 +65,10 @@ pub struct CopyPlan {
 }
 
 impl CopyPlan {
-    pub fn for_current_folder() -> IoResult<CopyPlan> {
+    /// `allowed` has full paths without links.
+    pub fn for_current_folder(is_in_place: bool, mut allowed: Vec<PathBuf>) -> IoResult<CopyPlan> {
         let working_folder = dunce::canonicalize(".")?;
-        if working_folder.parent().is_none() {
+        if working_folder.parent().is_none() && !is_in_place {
             return Err(Error::other("it is the root of the file system"));
         }
         // A folder that cannot be listed would become a link.
@@ -55,9 +76,18 @@ impl CopyPlan {
 
         let project = project_around(&working_folder).to_owned();
         let temporary = std::env::temp_dir();
+        let mut roots = vec![project.clone()];
+        if is_in_place {
+            allowed.append(&mut roots);
+            allowed.extend(git::repository_behind(&project.join(".git")));
+        }
         let mut plan = CopyPlan {
             working_folder,
-            roots: vec![project.clone()],
+            // Windows lets few users make links.
+            home: home().filter(|_| cfg!(unix)),
+            is_in_place,
+            allowed,
+            roots,
             project,
             temporary: dunce::canonicalize(&temporary).unwrap_or(temporary),
             steps: BTreeMap::new(),
@@ -75,9 +105,15 @@ impl CopyPlan {
         Ok(plan)
     }
 
-    /// Returns the folders that are linked because of their size, relative to the top of the project.
-    pub fn large_folders(&self) -> Vec<&Path> {
-        self.large.iter().map(|folder| folder.strip_prefix(&self.project).unwrap_or(folder)).collect()
+    /// Returns true if the program may change files of the user.
+    pub fn allows_real_writes(&self) -> bool {
+        !self.allowed.is_empty()
+    }
+
+    /// Returns the virtual environments in the project.
+    pub(super) fn environments(&self) -> impl Iterator<Item = &PathBuf> {
+        let links = self.steps.iter().filter(|(_, step)| **step == Step::Link);
+        links.map(|(path, _)| path).filter(|path| writable::is_environment(path))
     }
 
     pub(super) fn covers(&self, path: &Path) -> bool {
@@ -189,7 +225,12 @@ impl CopyPlan {
     }
 
     fn add_neighbours(&mut self) {
-        let above: BTreeSet<&Path> = self.roots.iter().flat_map(|root| root.ancestors().skip(1)).collect();
+        let mut home_folders: Vec<PathBuf> =
+            self.home.iter().flat_map(|home| HOME_FOLDERS.map(|name| home.join(name))).collect();
+        home_folders.retain(|folder| folder.is_dir() && !self.covers(folder));
+
+        let mut above: BTreeSet<&Path> = self.roots.iter().flat_map(|root| root.ancestors().skip(1)).collect();
+        above.extend(home_folders.iter().flat_map(|folder| folder.ancestors()));
         for folder in above {
             self.steps.insert(folder.to_owned(), Step::Folder);
             for entry in folder.read_dir().into_iter().flatten().flatten() {
@@ -202,9 +243,13 @@ impl CopyPlan {
     }
 }
 
+fn home() -> Option<PathBuf> {
+    std::env::home_dir().and_then(|home| dunce::canonicalize(home).ok())
+}
+
 fn project_around(working_folder: &Path) -> &Path {
     // A repository in the home folder holds the user's settings, and not a project.
-    let home = std::env::home_dir().and_then(|home| dunce::canonicalize(home).ok());
+    let home = home();
     let mut candidates =
         working_folder.ancestors().take_while(|folder| folder.parent().is_some() && Some(*folder) != home.as_deref());
     candidates.find(|folder| folder.join(".git").exists()).unwrap_or(working_folder)
@@ -212,5 +257,5 @@ fn project_around(working_folder: &Path) -> &Path {
 
 /// Returns true for `node_modules`, a virtual environment and an environment of conda.
 fn is_installed_packages(folder: &Path) -> bool {
-    folder.ends_with("node_modules") || folder.join("pyvenv.cfg").is_file() || folder.join("conda-meta").is_dir()
+    folder.ends_with("node_modules") || writable::is_environment(folder)
 }
