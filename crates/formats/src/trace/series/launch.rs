@@ -33,6 +33,12 @@ pub struct Launch {
     /// In a rehearsal of a size that was not recorded, the most calls that ran at once in the recording.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recorded_peak: Option<u32>,
+    /// In a rehearsal, the recorded size that is closest to this run's, if it is known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recorded_size: Option<u32>,
+    /// True if the program also called a model through a client that cannot be recorded.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_unseen_calls: bool,
     /// True for a rehearsal whose first request had not been recorded.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub starts_with_new_request: bool,

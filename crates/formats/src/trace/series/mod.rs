@@ -52,6 +52,7 @@ impl Series {
     /// If there is no run, if a run has no size or no successful call, or if only some runs were rehearsed.
     pub fn curves(name: &str, runs: Vec<Trace>) -> Result<Vec<Series>, Problems> {
         check_same_source(name, &runs)?;
+        check_all_calls_seen(name, &runs)?;
         if runs.is_empty() {
             return Err(error(name, "there is no run".to_owned(), "a file of `brooks record -n SIZES`"));
         }
@@ -151,6 +152,20 @@ pub fn check_same_source(name: &str, runs: &[Trace]) -> Result<(), Problems> {
     }
     let message = format!("this is a mix of rehearsed and real runs ({rehearsed} and {})", runs.len() - rehearsed);
     Err(error(name, message, "runs of one kind, because a rehearsal only approximates a real run"))
+}
+
+/// Refuses runs that lack some of the program's calls, because any advice from them would be wrong.
+///
+/// # Errors
+///
+/// If the program called a model through a client that cannot be recorded.
+pub fn check_all_calls_seen(name: &str, runs: &[Trace]) -> Result<(), Problems> {
+    if !runs.iter().any(|run| run.header.launch().has_unseen_calls) {
+        return Ok(());
+    }
+    let message = "this recording lacks the calls of a client that brooks cannot record; its rows name that client under \
+                   `unseen`";
+    Err(error(name, message.to_owned(), "a recording with all calls, or a log of calls that the program writes itself"))
 }
 
 fn error(name: &str, message: String, expected: &str) -> Problems {

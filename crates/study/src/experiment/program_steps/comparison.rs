@@ -6,6 +6,9 @@ use crate::trace::series::StepChange;
 /// A step is named if its change is at least this share of the largest, and a figure if it explains this share.
 const MIN_SHARE: f64 = 0.5;
 const MAX_CAUSES: usize = 3;
+/// A step does other work if one of these figures has changed by this share. Tokens also vary by chance.
+const MIN_CHANGES_OF_WORK: [(StepFigure, f64); 3] =
+    [(StepFigure::Calls, 0.1), (StepFigure::OutputTokens, 0.25), (StepFigure::InputTokens, 0.25)];
 
 /// The steps of two runs.
 #[derive(Clone, Debug, Default)]
@@ -28,8 +31,18 @@ impl StepComparison {
     pub(crate) fn causes(&self, figure: StepFigure, is_rise: bool) -> Vec<StepCause> {
         let figure = if figure == StepFigure::Cost { ProgramSteps::expense(self.steps.each_ref()) } else { figure };
         let sign = if is_rise { 1.0 } else { -1.0 };
+        let mut pairs = self.pairs();
+        // A step's time includes its waits, as for a rate limit that another step has used up.
+        if figure == StepFigure::Time && pairs.iter().any(|pair| change_of_work(pair, sign).is_some()) {
+            pairs.retain(|pair| change_of_work(pair, sign).is_some());
+            if !pairs.iter().any(|[before, now]| sign * (now.time_s - before.time_s) > 0.0) {
+                let causes = pairs.iter().filter_map(|pair| cause(pair, change_of_work(pair, sign)?));
+                return causes.take(MAX_CAUSES).collect();
+            }
+        }
+
         let mut changes = Vec::new();
-        for pair in self.pairs() {
+        for pair in pairs {
             if let Some([before, now]) = values(&pair, figure).filter(|[before, now]| sign * (now - before) > 0.0) {
                 changes.push((sign * (now - before), pair));
             }
@@ -82,6 +95,14 @@ impl StepComparison {
 
 fn values([before, now]: &[StepFigures; 2], figure: StepFigure) -> Option<[f64; 2]> {
     Some([before.get(figure)?, now.get(figure)?])
+}
+
+/// Returns the figure that shows that a step does more work, or less if `sign` is negative.
+fn change_of_work(pair: &[StepFigures; 2], sign: f64) -> Option<StepFigure> {
+    let changed = MIN_CHANGES_OF_WORK.into_iter().find(|&(figure, share)| {
+        values(pair, figure).is_some_and(|[before, now]| sign * (now - before) > share * before)
+    });
+    changed.map(|(figure, _)| figure)
 }
 
 /// Explains a change in the expense by the calls, or else by the kind of tokens that has changed more.

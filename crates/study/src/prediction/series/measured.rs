@@ -79,6 +79,8 @@ pub struct MeasuredSize {
     has_abandoned_calls: bool,
     /// The part of the mean cost that output tokens caused.
     pub(super) output_cost: f64,
+    /// The most input tokens of any call.
+    largest_input: u32,
     /// That of the first run.
     launch: Launch,
 }
@@ -105,6 +107,7 @@ impl MeasuredSize {
         let output_cost = output_costs.iter().sum::<f64>() / count;
         let launch = at_size.runs[0].header.launch();
         let clock = clock_of(&at_size.runs[0]);
+        let calls = at_size.runs.iter().flat_map(|run| &run.steps);
         MeasuredSize {
             size: at_size.size,
             figures,
@@ -116,8 +119,19 @@ impl MeasuredSize {
             is_exact: at_size.runs.iter().all(|run| run.header.launch().is_exact),
             has_abandoned_calls: launch.rehearsed.is_some() && at_size.runs.iter().any(has_abandoned_call),
             output_cost,
+            largest_input: calls.filter_map(|call| call.usage.input).max().unwrap_or(0),
             launch,
         }
+    }
+
+    /// Returns the recorded size whose replies a rehearsal has used for this one, if it is known.
+    pub fn recorded_size(&self) -> Option<u32> {
+        self.launch.recorded_size
+    }
+
+    /// Returns true for a rehearsed size that holds only if its agents answer as the recorded ones did.
+    pub fn assumes_recorded_answers(&self) -> bool {
+        self.recorded_size() != Some(self.size) && self.replies.exact < self.replies.total()
     }
 
     /// Returns the requests and the tokens of the busiest minute of any run.
@@ -260,9 +274,21 @@ impl MeasuredSeries {
 
     pub fn work(&self) -> WorkKind {
         let growth = self.largest().figures.calls / self.smallest().figures.calls;
+        if self.is_growth(growth) && !self.splits_batches() { WorkKind::Grows } else { WorkKind::Fixed }
+    }
+
+    fn is_growth(&self, factor: f64) -> bool {
         let size_ratio = f64::from(self.largest().size) / f64::from(self.smallest().size);
-        let grows = growth >= MIN_GROWTH && growth >= pow(size_ratio, MIN_GROWTH_EXPONENT);
-        if grows { WorkKind::Grows } else { WorkKind::Fixed }
+        factor >= MIN_GROWTH && factor >= pow(size_ratio, MIN_GROWTH_EXPONENT)
+    }
+
+    /// Returns true if a larger team sends the same tokens in more and smaller calls.
+    pub fn splits_batches(&self) -> bool {
+        let [small, large] = [self.smallest(), self.largest()];
+        let Some((from, to)) = small.figures.tokens().zip(large.figures.tokens()) else { return false };
+        let has_smaller_calls = f64::from(small.largest_input) >= MIN_GROWTH * f64::from(large.largest_input);
+        let has_more_calls = large.figures.calls >= MIN_GROWTH * small.figures.calls;
+        has_more_calls && has_smaller_calls && from > 0.0 && !self.is_growth(to / from)
     }
 
     pub(super) fn most_calls(&self) -> f64 {
@@ -271,7 +297,8 @@ impl MeasuredSeries {
 
     /// Returns the sizes that may not have finished their job, and so look too fast and too cheap.
     pub(super) fn sizes_with_lost_calls(&self) -> Vec<u32> {
-        let enough_calls = if self.work() == WorkKind::Fixed { MIN_SHARE_OF_CALLS * self.most_calls() } else { 0.0 };
+        let has_equal_calls = self.work() == WorkKind::Fixed && !self.splits_batches();
+        let enough_calls = if has_equal_calls { MIN_SHARE_OF_CALLS * self.most_calls() } else { 0.0 };
         let lossy = self.sizes.iter().filter(|size| {
             size.has_abandoned_calls || (size.failed_calls() > 0.0 && size.figures.calls < enough_calls)
         });
@@ -316,6 +343,7 @@ impl MeasuredSeries {
         let size = self.largest().size;
         let difference = match (self.work(), self.concurrency_cap()) {
             (WorkKind::Grows, _) => "its work grows with its size".to_owned(),
+            _ if self.splits_batches() => "its calls get smaller with its size".to_owned(),
             (WorkKind::Fixed, Some(cap)) => format!("at size {size}, it never had more than {cap} calls at once"),
             (WorkKind::Fixed, None) => {
                 let text = format!("{cause} needs a simulation, so only the run at size {size} is used, as a pool");

@@ -9,7 +9,7 @@ use crate::prediction::series::programs::{curves_by_program, describe_other_prog
 use crate::prediction::what_if::{Purpose, RecordingKind, RunPicker};
 use crate::problem::{Note, Problem, Problems};
 use crate::scenario::PriceFile;
-use crate::trace::series::{RunTotals, Series, check_same_source, stretch};
+use crate::trace::series::{RunTotals, Series, check_all_calls_seen, check_same_source, stretch};
 use crate::trace::{BilledCalls, Trace};
 
 /// Takes the runs of a recording one by one, and holds back those of a program until all have arrived.
@@ -51,6 +51,7 @@ impl RunSorter {
         let runs = self.program_runs;
         let mut sorted = SortedRuns { picker: self.picker, series: None, notes: Vec::new(), mismatch: None };
         check_same_source(name, &runs)?;
+        check_all_calls_seen(name, &runs)?;
 
         if self.has_other_runs {
             let expected = "only files of `brooks record`, which form a series or repeat one run";

@@ -75,8 +75,8 @@ impl SeriesSweep {
         let estimates = match series.work() {
             _ if missing.is_empty() || series.may_repeat_recorded_team() => vec![None; missing.len()],
             WorkKind::Grows => missing.iter().map(|&size| estimate::growing_work(&series, size)).collect(),
-            // The simulated pool is that of one curve, and knows nothing of its axes.
-            WorkKind::Fixed if !series.axes.is_empty() => vec![None; missing.len()],
+            // The simulated pool is that of one curve, and knows nothing of its axes or of smaller batches.
+            WorkKind::Fixed if !series.axes.is_empty() || series.splits_batches() => vec![None; missing.len()],
             WorkKind::Fixed => predict_as_pool(&series, &missing, pool_times)?,
         };
         let mut unestimated = Vec::new();
@@ -179,7 +179,7 @@ fn find_doubts(series: &MeasuredSeries) -> Vec<SeriesDoubt> {
         let complete = series.sizes().iter().filter(|size| !lossy_sizes.contains(&size.size));
         let most = series.most_calls();
         let fewest = complete.map(|size| size.figures.calls).fold(most, f64::min);
-        if !have_similar_calls(fewest, most) {
+        if !have_similar_calls(fewest, most) && !series.splits_batches() {
             doubts.push(SeriesDoubt::UnequalWork { fewest, most });
         }
     }

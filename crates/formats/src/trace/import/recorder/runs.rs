@@ -79,6 +79,8 @@ impl Run {
             ending: first.ending,
             rehearsed,
             recorded_peak: first.recorded_peak,
+            recorded_size: first.recorded_size,
+            has_unseen_calls: first.has_unseen_calls,
             starts_with_new_request: matches!(first.rehearsed, Some(ReplyChoice::Similar | ReplyChoice::Borrowed)),
             program: first.program,
             clock: first.clock,
