@@ -80,7 +80,7 @@ impl SeriesQuestion {
         let series = repriced.as_ref().unwrap_or(&self.series);
         let asked = if self.has_sizes { sizes_of(pool) } else { Vec::new() };
         let answer = series.answer(&asked, self.options.limits()?, &|sizes| simulate(pool, sizes))?;
-        Ok(SeriesAdvice { answer, command: command.to_owned(), files: "FILE".to_owned() })
+        Ok(SeriesAdvice { answer, command: command.to_owned(), files: "FILE".to_owned(), missing: Vec::new() })
     }
 
     /// Returns the warning for a caller that simulates the largest run, instead of asking for the answer.

@@ -22,6 +22,13 @@ pub fn program_digest(words: &[OsString], size: u32) -> Digest {
     digest
 }
 
+/// Returns the arguments that could be a size, as in `4` and `--workers=4`. Larger numbers may be private.
+pub fn small_numbers(words: &[OsString]) -> Vec<u32> {
+    const LARGEST: u32 = 1000;
+    let parts = words.iter().filter_map(|word| word.to_str()).flat_map(|word| word.split([' ', '=']));
+    parts.filter_map(|part| part.parse().ok()).filter(|number| (1..=LARGEST).contains(number)).collect()
+}
+
 pub fn has_placeholder(words: &[OsString]) -> bool {
     words.iter().filter_map(|word| word.to_str()).any(|word| word.contains(PLACEHOLDER))
 }

@@ -29,6 +29,8 @@ pub struct RunLabel {
     pub size: Option<u32>,
     /// In a rehearsal of a size that was not recorded, the most calls that ran at once in the recording.
     pub recorded_peak: Option<u32>,
+    /// In a rehearsal, the recorded size that is closest to this one, if it is known.
+    pub recorded_size: Option<u32>,
     /// A digest of the command as it was typed, which tells the series of different programs apart.
     pub program: Option<u64>,
     /// The clock of a rehearsal.
@@ -139,6 +141,7 @@ fn row(
         ("size", json!(run.and_then(|run| run.size))),
         ("rehearsed", json!(call.rehearsed.map(ReplyMatch::name))),
         ("recorded_peak", json!(run.and_then(|run| run.recorded_peak))),
+        ("recorded_size", json!(run.and_then(|run| run.recorded_size))),
         ("program", json!(run.and_then(|run| run.program).map(|digest| format!("{PROGRAM_PREFIX}{digest:016x}")))),
         ("clock", json!(run.and_then(|run| run.clock))),
         ("exact", json!(run.and_then(|run| run.clock.map(|_| run.is_exact)))),

@@ -1,5 +1,7 @@
 //! Chooses the recorded reply for a request, by the rules of the file's format.
 
+use std::collections::BTreeSet;
+
 use super::file::{Matching, ReplyFile};
 use super::first_format;
 use super::mismatch::{Difference, Mismatch};
@@ -50,6 +52,14 @@ impl Chooser {
             Matching::Phrases(hashes) => Chooser::Phrases(first_format::Chooser::new(file, hashes, size)),
             Matching::Steps(outputs) => Chooser::Steps(Box::new(by_step::Chooser::new(file, outputs, size, seed))),
         }
+    }
+
+    /// Gives each reply of these steps to another call of its turn, as far as the rules for borrowing allow.
+    pub(super) fn swapping(mut self, steps: &BTreeSet<usize>) -> Chooser {
+        if let Chooser::Steps(chooser) = &mut self {
+            chooser.swap(steps);
+        }
+        self
     }
 
     pub(super) fn choose(&mut self, file: &ReplyFile, request: &Request) -> Result<Choice, Mismatch> {

@@ -248,9 +248,15 @@ impl ReplyCollector {
             variables: BTreeSet::new(),
             limits: BTreeMap::new(),
             unreachable: BTreeSet::new(),
+            numbers: Vec::new(),
             steps: Vec::new(),
         };
         ReplyCollector { header, replies: Vec::new(), steps: StepCollector::default(), known_variables, secrets }
+    }
+
+    /// Notes the small numbers among the arguments of the command.
+    pub fn set_numbers(&mut self, numbers: Vec<u32>) {
+        self.header.numbers = numbers;
     }
 
     pub fn reply_count(&self) -> usize {

@@ -17,13 +17,17 @@ use super::steps::recorded::{Step, StepPlace};
 use crate::recorder::{LimitKind, starts_recording};
 
 /// The version of the format.
-pub(super) const VERSION: u64 = 2;
+pub(super) const VERSION: u64 = 3;
 /// An editor may put this before the first line.
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// The header is much shorter. This bounds what is read of a file of another kind.
 const MAX_HEADER_BYTES: u64 = 1 << 26;
 /// No call takes longer than a day.
 const MAX_SECONDS: f64 = 86_400.0;
+
+/// Git writes these at the start of a line.
+const CONFLICT_MARKER: &[u8] = b"<<<<<<< ";
+const LFS_POINTER: &[u8] = b"version https://git-lfs.github.com/";
 
 /// Returns true if a file that starts with these bytes was written by `brooks record --replies`.
 pub fn starts_replies(head: &[u8]) -> bool {
@@ -48,6 +52,9 @@ pub(super) struct Header {
     /// Short hashes of the hosts that the recorded program could not reach.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) unreachable: BTreeSet<u16>,
+    /// The small numbers among the arguments of the recorded command. One of them may be its size.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) numbers: Vec<u32>,
     /// Empty in format 1.
     #[serde(default)]
     pub(super) steps: Vec<Step>,
@@ -66,7 +73,7 @@ pub struct Run {
 
 impl Run {
     /// Returns the stated size, or else the best guess.
-    pub(super) fn likely_size(&self) -> u32 {
+    pub(crate) fn likely_size(&self) -> u32 {
         self.size.unwrap_or(self.peak)
     }
 }
@@ -145,6 +152,10 @@ pub enum ReplyFileError {
          hashes. Use one of them, or keep several sizes in one file with record -n"
     )]
     Joined { line: usize },
+    #[error("line {0} is the marker of a merge conflict. Replies cannot be merged, so keep one version whole")]
+    Conflict(usize),
+    #[error("this is a pointer of Git LFS, and not the replies. Fetch them with `git lfs pull`")]
+    LfsPointer,
     #[error("the file is damaged: it has {found} replies instead of {expected}")]
     Incomplete { found: usize, expected: usize },
 }
@@ -231,6 +242,27 @@ impl ReplyFile {
         &self.header.runs
     }
 
+    /// Returns the small numbers among the arguments of the recorded command.
+    pub(crate) fn numbers(&self) -> &[u32] {
+        &self.header.numbers
+    }
+
+    /// Returns the stated sizes, or else the guesses, best first.
+    pub(crate) fn possible_sizes(&self) -> Vec<u32> {
+        let mut sizes: Vec<u32> = self.runs().iter().filter_map(|run| run.size).collect();
+        if sizes.is_empty() {
+            sizes.extend(self.runs().iter().map(|run| run.peak).chain(self.numbers().iter().copied()));
+        }
+        let mut seen = BTreeSet::from([0]);
+        sizes.retain(|&size| seen.insert(size));
+        sizes
+    }
+
+    /// Returns the name of a step. Format 1 has none.
+    pub(crate) fn step_name(&self, step: usize) -> Option<String> {
+        Some(self.header.steps.get(step)?.name.clone())
+    }
+
     /// Returns the mean of the recorded times.
     pub fn mean_call_seconds(&self) -> f64 {
         self.replies.iter().map(|reply| reply.duration_s).sum::<f64>() / self.replies.len().max(1) as f64
@@ -279,6 +311,8 @@ fn read_header(line: &[u8]) -> Result<Header, ReplyFileError> {
     let version = serde_json::from_slice::<Value>(line).ok().and_then(|header| header["replies"].as_u64());
     match version {
         Some(version) if version > VERSION => return Err(ReplyFileError::Newer(version)),
+        None if line.starts_with(CONFLICT_MARKER) => return Err(ReplyFileError::Conflict(1)),
+        None if line.starts_with(LFS_POINTER) => return Err(ReplyFileError::LfsPointer),
         None if starts_recording(line) => return Err(ReplyFileError::Recording),
         None if !starts_replies(line) => return Err(ReplyFileError::OtherKind),
         _ => {}
@@ -297,7 +331,9 @@ fn read_reply(number: usize, line: &[u8]) -> Result<Reply, ReplyFileError> {
     serde_json::from_slice(line).map_err(|error| {
         // The first file may lack its last line break.
         let rest = line.get(error.column().saturating_sub(1)..).unwrap_or_default();
-        if starts_replies(line) || starts_replies(rest) {
+        if line.starts_with(CONFLICT_MARKER) {
+            ReplyFileError::Conflict(number)
+        } else if starts_replies(line) || starts_replies(rest) {
             ReplyFileError::Joined { line: number }
         } else {
             damaged(number, &error)

@@ -14,11 +14,13 @@
 //! | follow the prompt cache | `prompt_cache`, `cache_habits` |
 //! | fit a reply to its call: tokens, ids, history and the times of events | `playback`, `size`, `tokens`, `ids`, `chains`, `pace` |
 //! | decide on the answer to a call | `provider` |
+//! | note what the program has asked for | `conduct` |
 
 mod body;
 mod cache_habits;
 mod chains;
 mod chooser;
+mod conduct;
 mod dialect;
 mod errors;
 mod exchange;
@@ -49,6 +51,7 @@ mod tests;
 mod tokens;
 mod unanswered;
 
+pub(crate) use self::conduct::Conduct;
 pub use self::exchange::{Exchange, ReplyCollector};
 pub use self::file::{ReplyFile, ReplyFileError, Run, starts_replies};
 pub use self::limiter::TypedLimits;

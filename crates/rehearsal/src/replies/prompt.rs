@@ -54,15 +54,9 @@ impl Prompt {
 
         let long_words = split_words(&system).filter(|word| word.chars().count() >= MIN_OPENING_LETTERS);
         let opening = sorted(long_words.take(OPENING_WORDS).map(|word| word_hash(&word.to_lowercase())).collect());
-        let whole: Vec<&Value> = SYSTEM_KEYS.iter().chain(&MESSAGE_KEYS).map(|&key| &body[key]).collect();
         let text = format!("{system}{user}{history}");
         system.push_str(&descriptions(body));
-        Prompt {
-            whole: digest(&[salt, &serde_json::to_string(&whole).unwrap_or_default()]),
-            opening,
-            parts: [words(&system), words(&user)],
-            text,
-        }
+        Prompt { whole: digest(&[salt, &whole_text(body)]), opening, parts: [words(&system), words(&user)], text }
     }
 
     /// Returns the sorted hashes of the names in the text.
@@ -77,6 +71,12 @@ impl Prompt {
                 && !self.text[start + name.len()..].starts_with(is_name_letter)
         })
     }
+}
+
+/// Returns the system prompt and all messages as JSON, which [`Prompt::whole`] hashes.
+pub(super) fn whole_text(body: &Value) -> String {
+    let whole: Vec<&Value> = SYSTEM_KEYS.iter().chain(&MESSAGE_KEYS).map(|&key| &body[key]).collect();
+    serde_json::to_string(&whole).unwrap_or_default()
 }
 
 /// Anthropic and Google send the result of a tool as a message of the user.

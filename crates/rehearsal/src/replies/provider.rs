@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::cache_habits::CacheHabits;
 use super::chains::{Chains, History};
 use super::chooser::Chooser;
+use super::conduct::{Conduct, Observer};
 use super::dialect::Dialect;
 use super::file::{ReplyFile, Run};
 use super::limiter::{Demand, Limiter, TypedLimits};
@@ -51,11 +52,13 @@ pub struct RunConditions {
     pub call_time: f64,
     /// Decides the order in which replies are drawn. Zero is the recorded order.
     pub seed: u64,
+    /// In these steps, each reply goes to another call of its turn.
+    pub swapped_steps: BTreeSet<usize>,
 }
 
 impl RunConditions {
     pub fn as_recorded(size: u32) -> RunConditions {
-        RunConditions { size, limits: None, call_time: 1.0, seed: 0 }
+        RunConditions { size, limits: None, call_time: 1.0, seed: 0, swapped_steps: BTreeSet::new() }
     }
 
     /// Returns true if the provider is faster, slower or otherwise limited than the recorded one.
@@ -67,6 +70,7 @@ impl RunConditions {
 /// The state of the provider that the stand-in plays.
 pub struct Provider {
     chooser: Chooser,
+    observer: Observer,
     /// The hashes of the recorded prompts. Format 1 has only those of whole requests.
     recorded: BTreeSet<u64>,
     /// The limiter of all models, which replaces the stated ones.
@@ -89,7 +93,8 @@ impl Provider {
     pub fn new(file: &ReplyFile, conditions: &RunConditions) -> Provider {
         let stated = file.header.limits.iter().map(|(model, limits)| (model.clone(), Limiter::per_minute(limits)));
         Provider {
-            chooser: Chooser::new(file, conditions.size, conditions.seed),
+            chooser: Chooser::new(file, conditions.size, conditions.seed).swapping(&conditions.swapped_steps),
+            observer: Observer::new(file, conditions.size),
             recorded: file.replies.iter().flat_map(|reply| [reply.place.prompt, reply.exact]).collect(),
             typed: conditions.limits.clone().map(|typed| typed.0),
             call_time: conditions.call_time,
@@ -164,6 +169,8 @@ impl Provider {
             history: History { turn: request.turn, tokens: input_tokens.saturating_add(reply.output_tokens) },
         };
         self.chooser.count_use(file, &choice);
+        let seconds = now_s..now_s + reply.duration_s * self.call_time;
+        self.observer.add(file.salt(), &self.recorded, (request, reply), input_tokens, seconds);
         headers.extend(choice.group().map(|group| ("x-brooks-group".to_owned(), group.to_string())));
         self.answered += 1;
         self.planned_s += reply.duration_s * self.call_time;
@@ -185,6 +192,10 @@ impl Provider {
     /// Returns the recorded run whose replies have each been used once, if no other reply has been used.
     pub fn repeated_run<'a>(&self, file: &'a ReplyFile) -> Option<&'a Run> {
         self.chooser.repeated_run(file).map(|run| &file.runs()[run])
+    }
+
+    pub(crate) fn conduct(&self) -> Conduct {
+        self.observer.conduct.clone()
     }
 
     /// Returns the number of calls that have got a reply.

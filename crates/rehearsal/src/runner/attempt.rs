@@ -24,6 +24,7 @@ use crate::clock::{Clock, Contact, Findings, Judge, Jumps, QuietLimit, Setup};
 use crate::launch::command::{self, RunClock};
 use crate::launch::{HookFolder, LaunchError, private_folder};
 use crate::recorder::{RecordedProgram, RunLabel};
+use crate::replies::Conduct;
 use crate::stand_in::StandIn;
 
 /// Which runs come before a run, or beside it.
@@ -52,6 +53,7 @@ pub(super) struct Attempt {
     pub(super) remarks: Vec<Remark>,
     pub(super) findings: Findings,
     pub(super) failed_calls: usize,
+    pub(super) conduct: Conduct,
     /// If the run repeats a recorded one, the span of the recorded calls.
     pub(super) recorded_span: Option<f64>,
 }
@@ -114,6 +116,7 @@ impl Job<'_> {
             remarks: Vec::new(),
             findings: Findings::default(),
             failed_calls: 0,
+            conduct: Conduct::default(),
             recorded_span: None,
         };
         let mut sandbox = self.sandbox()?;
@@ -262,6 +265,7 @@ impl Job<'_> {
         }
 
         attempt.findings = findings;
+        attempt.conduct = stand_in.conduct();
         attempt.failed_calls = calls.totals().failed;
         attempt.recorded_span = recorded_span(&stand_in, &calls, self.combination);
         attempt.remarks.push(Remark::Hooks(calls.hooks.clone()));

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use super::proxy::Refusals;
+use super::steering::Steering;
 use crate::clock::{Place, Stall};
 use crate::recorder::RecordedProgram;
 use crate::replies::ReplyFile;
@@ -31,6 +32,7 @@ const LIBRARY_FOLDERS: [&str; 2] = ["site-packages", "dist-packages"];
 
 pub enum Distrust {
     Stopped(Stop),
+    Steered(Steering),
     /// The program would never have ended.
     Stalled {
         /// `None` for a deadlock. Otherwise only timers have fired for this long.

@@ -6,6 +6,7 @@
 //! | make the runs in order, side by side if that is safe | `schedule` |
 //! | one run, and the clock that it needs | `run`, `timekeeper` |
 //! | one try at it, and whether it counts | `attempt`, `distrust` |
+//! | whether the replies steer the program | `steering` |
 //! | protect the user's files | `working_copy` |
 //! | keep the program from the provider | `environment`, `proxy`, `providers` |
 //! | read its output, and end its processes | `process`, `process_tree` |
@@ -25,6 +26,7 @@ mod proxy;
 mod run;
 mod schedule;
 mod settings;
+mod steering;
 mod timekeeper;
 mod working_copy;
 
@@ -35,5 +37,6 @@ pub use self::finished_runs::FinishedRuns;
 pub use self::proxy::{Refusals, Routes, UnsupportedProxy};
 pub use self::schedule::Rehearsal;
 pub use self::settings::Settings;
+pub use self::steering::{Sign, Steering};
 pub use self::timekeeper::ClockRemark;
 pub use self::working_copy::CopyPlan;

@@ -3,6 +3,7 @@
 use super::attempt::{Attempt, Company, Job};
 use super::distrust::Distrust;
 use super::events::{Outcome, Remark, Run};
+use super::steering;
 use super::timekeeper::{ClockRemark, Span};
 use crate::clock::Jumps;
 use crate::launch::LaunchError;
@@ -48,6 +49,7 @@ pub(super) fn run(job: &Job<'_>) -> Result<Verdict, LaunchError> {
         attempt = tested;
     }
 
+    steering::judge(job, &mut attempt)?;
     if job.shared.settings.verifies {
         verify(job, &mut attempt)?;
     }

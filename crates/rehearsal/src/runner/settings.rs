@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::providers::ProviderHosts;
 use super::proxy::{NetworkPolicy, Routes};
+use super::steering::Probes;
 use super::timekeeper::Timekeeper;
 use super::working_copy::CopyPlan;
 use crate::clock::Jumps;
@@ -16,6 +17,8 @@ pub struct Settings {
     pub words: Vec<OsString>,
     /// A digest of the command as it was typed.
     pub program: u64,
+    /// False if the command runs as it is, and so stands for the recorded one.
+    pub has_sizes: bool,
     /// A line of the shell that runs before each run.
     pub prepare: Option<String>,
     pub replies: Arc<Replies>,
@@ -37,6 +40,7 @@ pub(super) struct Shared {
     pub(super) settings: Settings,
     pub(super) network: Arc<NetworkPolicy>,
     pub(super) timekeeper: Timekeeper,
+    pub(super) probes: Probes,
 }
 
 impl Shared {
@@ -44,7 +48,7 @@ impl Shared {
         let timekeeper = Timekeeper::new(settings.jumps, settings.routes.is_some());
         let providers = Arc::new(ProviderHosts::from_environment());
         let network = Arc::new(NetworkPolicy { providers, routes: settings.routes.take() });
-        Shared { settings, network, timekeeper }
+        Shared { settings, network, timekeeper, probes: Probes::default() }
     }
 
     /// Returns true if a run cannot meet another one through files or other machines.

@@ -13,7 +13,7 @@ use super::wire::{self, Response};
 use crate::calls::UsageReader;
 use crate::clock::Clock;
 use crate::recorder::{Frame, RehearsedSteps};
-use crate::replies::{Decision, Fit, Mismatch, Playback, Provider, ReplyFile, Request, Run, RunConditions};
+use crate::replies::{Conduct, Decision, Fit, Mismatch, Playback, Provider, ReplyFile, Request, Run, RunConditions};
 
 /// An open file of replies, from which each body is read when it is needed.
 pub struct Replies {
@@ -82,6 +82,10 @@ impl StandIn {
 
     pub fn answered(&self) -> usize {
         self.state.provider().answered()
+    }
+
+    pub(crate) fn conduct(&self) -> Conduct {
+        self.state.provider().conduct()
     }
 
     pub fn planned_seconds(&self) -> f64 {

@@ -80,7 +80,7 @@ fn run_and_save(console: &Console, args: &RecordCommand, program_code: &mut i32)
     }
     let file = OutputFile::new(args.output.clone(), &CALLS);
     file.check()?;
-    let replies = args.replies.as_ref().map(|path| ReplyFiles::new(path, &args.output)).transpose()?;
+    let replies = args.replies.as_ref().map(|path| ReplyFiles::new(path, &args.output, &args.words)).transpose()?;
 
     let mut recording = Recording {
         console,

@@ -1,5 +1,6 @@
 //! Saves the replies of each run as soon as it has ended. The replies of a bad run never take the place of good ones.
 
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use super::output::{self, OutputFile, REPLIES};
@@ -7,6 +8,7 @@ use super::summary;
 use crate::cli::secrets;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::launch::KEY_VARIABLES;
+use crate::launch::command::small_numbers;
 use crate::recorder::{CallPlace, RecordedTotals};
 use crate::replies::{Exchange, ReplyCollector};
 use crate::stand_in::local_server::random_name;
@@ -15,6 +17,8 @@ pub(super) struct ReplyFiles {
     /// The file of `--replies`.
     path: PathBuf,
     salt: String,
+    /// The small numbers among the arguments of the command.
+    numbers: Vec<u32>,
     /// The replies of the runs that finished, and in which at least half of the calls succeeded.
     good: SavedReplies,
     /// Each other run has a file of its own.
@@ -29,8 +33,9 @@ struct SavedReplies {
 }
 
 impl SavedReplies {
-    fn new(path: PathBuf, salt: &str) -> SavedReplies {
-        let collector = ReplyCollector::new(salt.to_owned(), &KEY_VARIABLES, secrets::of_program());
+    fn new(path: PathBuf, salt: &str, numbers: &[u32]) -> SavedReplies {
+        let mut collector = ReplyCollector::new(salt.to_owned(), &KEY_VARIABLES, secrets::of_program());
+        collector.set_numbers(numbers.to_vec());
         SavedReplies { collector, file: OutputFile::new(path, &REPLIES), count: 0 }
     }
 
@@ -50,12 +55,13 @@ impl SavedReplies {
 
 impl ReplyFiles {
     /// Checks that the replies can be saved at `path`, beside the calls in `recording`.
-    pub(super) fn new(path: &Path, recording: &Path) -> Result<ReplyFiles, Failure> {
+    pub(super) fn new(path: &Path, recording: &Path, words: &[OsString]) -> Result<ReplyFiles, Failure> {
         let salt = random_name() + &random_name();
-        let good = SavedReplies::new(path.to_owned(), &salt);
+        let numbers = small_numbers(words);
+        let good = SavedReplies::new(path.to_owned(), &salt, &numbers);
         good.file.check()?;
         output::refuse_same_file(path, recording)?;
-        Ok(ReplyFiles { path: path.to_owned(), salt, good, bad: Vec::new() })
+        Ok(ReplyFiles { path: path.to_owned(), salt, numbers, good, bad: Vec::new() })
     }
 
     pub(super) fn salt(&self) -> &str {
@@ -80,7 +86,7 @@ impl ReplyFiles {
 
         let has_good_replies = output::has_good_replies(&self.path);
         let path = if has_good_replies { output::cut_path(&self.path, &REPLIES) } else { self.path.clone() };
-        let mut replies = SavedReplies::new(path, &self.salt);
+        let mut replies = SavedReplies::new(path, &self.salt, &self.numbers);
         let result = replies.add_run(size, totals, places, exchanges);
         self.bad.push(replies);
         result

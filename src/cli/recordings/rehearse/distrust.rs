@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 
-use super::no_reply;
+use super::{no_reply, steering};
 use crate::cli::recordings::record::output::shown;
 use crate::cli::recordings::record::summary;
 use crate::cli::terminal::console::shell_os_word;
@@ -34,6 +34,7 @@ pub(super) fn reason(distrust: &Distrust, run: &Combination, file: &ReplyFile) -
             format!("brooks {}.\nAfter that, {}", describe_writes(paths), reason(ending, run, file))
         }
         Distrust::Stopped(stop) => describe_stop(stop, run.size(), file),
+        Distrust::Steered(found) => steering::describe(found, run.size()),
         Distrust::Stalled { quiet_seconds, places } => describe_stall(*quiet_seconds, places),
         Distrust::PreparationFailed { code, last_lines } => {
             format!("the command of --prepare failed with exit code {code}.{}", quoted(last_lines))

@@ -8,7 +8,7 @@ use crate::cli::recordings::record::sizes::Sizes;
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::commands::typed_counts::without_thousands;
 use crate::engine::digest::mix_key;
-use crate::launch::command::program_digest;
+use crate::launch::command::{PLACEHOLDER, has_placeholder, program_digest};
 use crate::problem::one_line;
 use crate::replies::{RunConditions, TypedLimits};
 use crate::report::render::number;
@@ -26,9 +26,9 @@ const CALL_TIME_FACTORS: std::ops::RangeInclusive<f64> = 0.001..=1000.0;
 #[derive(Debug, clap::Args)]
 #[command(next_help_heading = "What to vary")]
 pub(super) struct GridArgs {
-    /// The sizes, such as 2,4,8 or 1..32
+    /// The sizes, such as 2,4,8 or 1..32 [default: the command runs as it is]
     #[arg(short = 'n', long = "agents", value_name = "SIZES")]
-    sizes: Sizes,
+    sizes: Option<Sizes>,
     /// Another argument, written as its name in braces in the command: rounds=1,2,4 or design=debate,vote
     #[arg(long = "axis", value_name = "NAME=VALUES")]
     arguments: Vec<Argument>,
@@ -130,6 +130,15 @@ fn parse_limits(text: &str) -> Result<TypedLimits, String> {
 }
 
 impl GridArgs {
+    pub(super) fn has_sizes(&self) -> bool {
+        self.sizes.is_some()
+    }
+
+    /// A command that runs as it is counts as size 1.
+    fn sizes(&self) -> &[u32] {
+        self.sizes.as_ref().map_or(&[1], |sizes| &sizes.0)
+    }
+
     /// Returns all runs in their order. The size changes fastest, so that an interrupted rehearsal has whole curves, and
     /// the repeats come last. Without a `seed`, the first repeat draws the replies in their recorded order.
     pub(super) fn combinations(
@@ -138,7 +147,16 @@ impl GridArgs {
         prepare: Option<&str>,
         seed: Option<u64>,
     ) -> Result<Vec<Combination>, Failure> {
-        self.sizes.check_placeholder(words)?;
+        let texts: Vec<OsString> = words.iter().cloned().chain(prepare.map(OsString::from)).collect();
+        match &self.sizes {
+            Some(sizes) => sizes.check_placeholder(&texts)?,
+            None if has_placeholder(&texts) => {
+                return Err(Failure::Usage(format!(
+                    "{PLACEHOLDER} needs the sizes that it stands for, as in -n 2,4,8"
+                )));
+            }
+            None => {}
+        }
         self.check_arguments(words, prepare)?;
         self.check_run_count()?;
 
@@ -160,13 +178,13 @@ impl GridArgs {
         if let Some(limits) = &self.rate_limit {
             all = limits.vary(RATE_LIMIT, &all, |conditions, limits| conditions.limits = Some(limits.clone()));
         }
-        Ok(product(&all, &self.sizes.0, |combination, size| combination.conditions.size = *size))
+        Ok(product(&all, self.sizes(), |combination, size| combination.conditions.size = *size))
     }
 
     /// Returns a digest of the command and of the settings that all runs share. Rehearsals that differ in it are not
     /// repeats of each other.
     pub(super) fn program(&self, words: &[OsString]) -> u64 {
-        let mut digest = program_digest(words, self.sizes.0[0]);
+        let mut digest = program_digest(words, self.sizes()[0]);
         let call_time = self.call_time.as_ref().and_then(Choices::only_name);
         let rate_limit = self.rate_limit.as_ref().and_then(Choices::only_name);
         for setting in call_time.into_iter().chain(rate_limit) {
@@ -195,7 +213,7 @@ impl GridArgs {
     }
 
     fn check_run_count(&self) -> CommandResult {
-        let mut lengths = vec![self.sizes.0.len()];
+        let mut lengths = vec![self.sizes().len()];
         lengths.extend(self.arguments.iter().map(|argument| argument.values.len()));
         lengths.extend(self.call_time.as_ref().map(|factors| factors.0.len()));
         lengths.extend(self.rate_limit.as_ref().map(|limits| limits.0.len()));

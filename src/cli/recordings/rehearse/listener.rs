@@ -5,10 +5,12 @@ use std::path::Path;
 use super::output::Output;
 use super::{clock, distrust, remarks};
 use crate::cli::recordings::record::output::what_is_kept;
+use crate::cli::secrets;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::progress::Progress;
 use crate::problem::plural;
 use crate::replies::ReplyFile;
+use crate::report::sweeps::measured_series::MissingRun;
 use crate::runner::{ClockRemark, Combination, Event, News, Outcome, Remark, Run};
 
 /// The reasons of this many runs without a result are printed.
@@ -82,6 +84,12 @@ impl<'a, 'path> Listener<'a, 'path> {
             }
         }
 
+        if let Outcome::Distrusted(reason) = &run.outcome {
+            // The reason may quote the program's output, and goes into reports.
+            let reason = distrust::reason(reason, combination, self.replies);
+            let reason = secrets::of_program().blanked(&reason).unwrap_or(reason);
+            self.output.missing.push(MissingRun { size: combination.size(), axes: combination.axes.clone(), reason });
+        }
         match run.outcome {
             Outcome::Finished(calls) => self.output.add(combination, *calls)?,
             Outcome::Interrupted => self.interrupted_at = Some(combination.clone()),

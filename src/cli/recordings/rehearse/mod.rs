@@ -6,7 +6,7 @@
 //! |---|---|
 //! | which runs to make | `grid` |
 //! | show their progress, and collect their results | `listener`, `output` |
-//! | say why a run has no result | `distrust`, `no_reply` |
+//! | say why a run has no result | `distrust`, `no_reply`, `steering` |
 //! | word the other remarks | `clock`, `remarks` |
 
 mod clock;
@@ -16,6 +16,7 @@ mod listener;
 mod no_reply;
 mod output;
 mod remarks;
+mod steering;
 
 use std::ffi::OsString;
 use std::io::BufReader;
@@ -42,11 +43,12 @@ use crate::launch::LaunchError;
 use crate::prediction::series::SeriesCurves;
 use crate::problem::Note;
 use crate::replies::{ReplyFile, ReplyFileError};
+use crate::report::sweeps::measured_series::MissingRun;
 use crate::runner::{CopyPlan, Rehearsal, Routes, Settings};
 use crate::stand_in::Replies;
 
 #[derive(Debug, clap::Args)]
-#[command(override_usage = "brooks rehearse FILE -n SIZES [OPTIONS] -- COMMAND...", after_help = EXAMPLE)]
+#[command(override_usage = "brooks rehearse FILE [-n SIZES] [OPTIONS] -- COMMAND...", after_help = EXAMPLE)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag of its own")]
 pub(in crate::cli) struct RehearseCommand {
     /// The replies that `brooks record --replies` has kept
@@ -117,6 +119,7 @@ impl RehearseCommand {
             copy_plan: plan_copy(console, self)?,
             words: self.words.clone(),
             program: self.grid.program(&self.words),
+            has_sizes: self.grid.has_sizes(),
             prepare: self.prepare.clone(),
             replies: Arc::clone(replies),
             catalogue: CATALOGUE,
@@ -179,7 +182,7 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_
     if output.runs.is_empty() {
         failures.push(what_is_kept(&args.output, 0));
     } else {
-        let printed = print_series(console, args);
+        let printed = print_series(console, args, &output.missing);
         if args.verify && failures.is_empty() {
             console.status("Verified: each run gave the same calls twice.");
         }
@@ -211,14 +214,14 @@ fn plan_copy(console: &Console, args: &RehearseCommand) -> Result<CopyPlan, Fail
     Ok(plan)
 }
 
-fn print_series(console: &Console, args: &RehearseCommand) -> CommandResult {
+fn print_series(console: &Console, args: &RehearseCommand, missing: &[MissingRun]) -> CommandResult {
     if args.brief {
         console.make_brief();
         if console.is_prose() {
             console.tell_later([Note::new(NO_EFFECT, "--brief has no effect without --format csv or --format json")]);
         }
     }
-    let files = SeriesFiles { page: args.page.html.as_deref(), figure: args.svg.as_deref(), folder: None };
+    let files = SeriesFiles { page: args.page.html.as_deref(), figure: args.svg.as_deref(), folder: None, missing };
     let result = series::print(console, &args.output, &args.prices, args.series_options(), files);
     console.status(&format!("The calls are in {}.", shown(&args.output)));
     result
@@ -235,6 +238,9 @@ fn open_replies(path: &Path) -> Result<Replies, Failure> {
     match ReplyFile::read(&mut BufReader::new(&file)) {
         Ok(index) => Ok(Replies { index, file: Mutex::new(file), read_usage: CATALOGUE.read_usage }),
         Err(ReplyFileError::Io(error)) => Err(io_failure(error)),
+        Err(error @ (ReplyFileError::Conflict(_) | ReplyFileError::LfsPointer)) => {
+            Err(Failure::Usage(format!("{}: {error}", shown(path))))
+        }
         Err(error) => Err(Failure::Usage(format!(
             "{}: {error}. To record the replies: brooks record --replies FILE -- COMMAND",
             shown(path)

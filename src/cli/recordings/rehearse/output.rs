@@ -10,6 +10,7 @@ use crate::cli::atomic_file::{self, AtomicFile};
 use crate::cli::recordings::record::output::shown;
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::recorder::{RecordedProgram, starts_recording};
+use crate::report::sweeps::measured_series::MissingRun;
 use crate::runner::{Combination, FinishedRuns};
 
 /// The file is written whole, so it is saved again only once it has grown by this factor. All saves together then take
@@ -22,6 +23,7 @@ pub(super) struct Output<'a> {
     stale: PathBuf,
     has_moved: bool,
     pub(super) runs: FinishedRuns,
+    pub(super) missing: Vec<MissingRun>,
     saved_calls: usize,
     is_saved: bool,
 }
@@ -46,7 +48,15 @@ impl Output<'_> {
             refuse_other_file(&stale)?;
             atomic_file::rename(earlier, &stale).map_err(io_failure)?;
         }
-        Ok(Output { path, stale, has_moved, runs: FinishedRuns::default(), saved_calls: 0, is_saved: true })
+        Ok(Output {
+            path,
+            stale,
+            has_moved,
+            runs: FinishedRuns::default(),
+            missing: Vec::new(),
+            saved_calls: 0,
+            is_saved: true,
+        })
     }
 
     /// Adds a finished run. The latest ones may be in the file only after [`Output::save`].
@@ -59,6 +69,7 @@ impl Output<'_> {
     /// Removes the finished runs, also from the file.
     pub(super) fn discard_runs(&mut self) -> CommandResult {
         self.runs = FinishedRuns::default();
+        self.missing.clear();
         self.is_saved = self.saved_calls == 0;
         self.save()
     }

@@ -13,18 +13,19 @@ use crate::cli::stored::own_files::PAGE;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_os_word};
 use crate::commands::{Answer, SeriesOptions, SeriesQuestion, Studies};
 use crate::prediction::series::{SeriesAnswer, SizeChoice};
-use crate::report::sweeps::measured_series::{data, headline};
+use crate::report::sweeps::measured_series::{MissingRun, data, headline};
 use crate::report::sweeps::parquet;
 use crate::report::sweeps::rows;
 use crate::report::sweeps::sweep_page::Provenance;
 use crate::scenario::ScenarioFile;
 
-/// The files to write beside the printed answer.
+/// The files to write beside the printed answer, and the runs without a result that they all list.
 #[derive(Clone, Copy, Default)]
 pub(in crate::cli) struct SeriesFiles<'a> {
     pub(in crate::cli) page: Option<&'a Path>,
     pub(in crate::cli) figure: Option<&'a Path>,
     pub(in crate::cli) folder: Option<&'a Path>,
+    pub(in crate::cli) missing: &'a [MissingRun],
 }
 
 /// Prints what `brooks sweep FILE` prints for a series.
@@ -76,7 +77,7 @@ pub(super) fn answer(
         console.note("--reps has no effect on a series; to repeat a size, record it again, as in -n 2,2,4,4, or use rehearse -r N");
     }
 
-    let files = SeriesFiles { page: args.page.html.as_deref(), figure, folder: args.output.as_deref() };
+    let files = SeriesFiles { page: args.page.html.as_deref(), figure, folder: args.output.as_deref(), missing: &[] };
     let mut recordings = vec![Path::new(&args.scenario.scenario)];
     recordings.extend(more_files.iter().map(PathBuf::as_path));
     let model = agent_flags::model().map(str::to_owned);
@@ -98,6 +99,7 @@ fn emit(
 
     let mut advice = question.advice(pool, recording.prices(), &command())?;
     advice.files = recordings.iter().map(|path| shell_os_word(path.as_os_str())).collect::<Vec<_>>().join(" ");
+    advice.missing = files.missing.to_vec();
     let _room = files.folder.map(earlier_sweep::make_room_without_plan).transpose()?;
     if let Some(folder) = files.folder {
         write_tables(console, &advice.answer, folder)?;

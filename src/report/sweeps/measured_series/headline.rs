@@ -2,7 +2,8 @@
 
 use super::words::{Noun, by_curve, list_sizes, rounded, time};
 use crate::prediction::series::{
-    Budget, RowSource, SeriesAnswer, SeriesDoubt, SeriesLimits, SeriesRow, SeriesSweep, SizeChoice, WorkKind,
+    Budget, MeasuredSize, RowSource, SeriesAnswer, SeriesDoubt, SeriesLimits, SeriesRow, SeriesSweep, SizeChoice,
+    WorkKind,
 };
 use crate::problem::{Note, plural};
 use crate::report::render::number;
@@ -16,7 +17,7 @@ pub(super) fn headline(answer: &SeriesAnswer) -> Vec<String> {
     if answer.curves.len() > MAX_CURVES {
         lines.push(format!("The table has {}.", plural(answer.curves.len() - MAX_CURVES, "more curve")));
     }
-    lines.extend(by_curve(answer, |curve| reason(answer, curve)));
+    lines.extend(by_curve(answer, |curve| Some(reason(answer, curve)? + assumption(answer, curve))));
     lines.extend(doubts(answer).iter().map(|doubt| doubt.text().to_owned()));
     lines
 }
@@ -130,6 +131,16 @@ fn reason(answer: &SeriesAnswer, curve: &SeriesSweep) -> Option<String> {
             number::percent(curve.time_tolerance)
         )),
         _ => None,
+    }
+}
+
+/// Returns what follows the reason if a limit is met by a size that has borrowed its replies.
+fn assumption(answer: &SeriesAnswer, curve: &SeriesSweep) -> &'static str {
+    let advised = curve.advised_size().and_then(|size| curve.row(size)?.measured.as_ref());
+    if !answer.limits.is_empty() && advised.is_some_and(MeasuredSize::assumes_recorded_answers) {
+        " This assumes that its agents answer as the recorded ones did."
+    } else {
+        ""
     }
 }
 

@@ -5,12 +5,14 @@ mod chart;
 pub(crate) mod data;
 pub(crate) mod headline;
 mod law_lines;
+mod missing;
 mod steps;
 mod table;
 mod words;
 
 use serde_json::Value;
 
+pub(crate) use self::missing::MissingRun;
 use crate::prediction::series::{SeriesAnswer, SeriesSweep};
 use crate::problem::Note;
 use crate::report::answer::{Advice, Audience, Frame};
@@ -30,6 +32,7 @@ pub(crate) struct SeriesAdvice {
     pub(crate) command: String,
     /// The files of the recording, as they are typed in a shell.
     pub(crate) files: String,
+    pub(crate) missing: Vec<MissingRun>,
 }
 
 impl SeriesAdvice {
@@ -64,6 +67,9 @@ impl Advice for SeriesAdvice {
         let shows_details = detail.is_verbose || detail.is_page();
         let mut document = Document::titled(words::title(answer));
         document.wrapped_headline(self.headline()).gap();
+        if !detail.is_screen() {
+            missing::add_to(&mut document, &self.missing);
+        }
         if detail.is_page() {
             // The page has the title of the figure as its headline.
             let figure = PanelChart { title: String::new(), ..chart::chart(answer) };
@@ -94,6 +100,9 @@ impl Advice for SeriesAdvice {
     fn json(&self, frame: &Frame) -> Value {
         let mut json = data::json(&self.answer, &frame.headline, &self.command);
         json["program_steps"] = steps::to_json(&self.answer);
+        if self.answer.is_rehearsed() {
+            json["no_result"] = missing::to_json(&self.missing);
+        }
         json
     }
 

@@ -1,5 +1,6 @@
 //! The sentences on a series: the remarks below its table, and the terms that all parts of its answer share.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use crate::prediction::series::{
@@ -97,6 +98,7 @@ fn unestimated(sweep: &SeriesSweep) -> Option<String> {
     let reason = match sweep.unestimated[..] {
         [] => return None,
         _ if sweep.series.may_repeat_recorded_team() => "the rehearsed sizes are in doubt".to_owned(),
+        _ if sweep.series.splits_batches() => "the calls get smaller with the size, unlike a pool's".to_owned(),
         _ if sweep.series.work() == WorkKind::Fixed && !sweep.series.axes.is_empty() => {
             "only a series without other axes is simulated as a pool".to_owned()
         }
@@ -137,6 +139,7 @@ pub(super) fn caveats(answer: &SeriesAnswer) -> Vec<String> {
 pub(super) fn remarks(answer: &SeriesAnswer, detail: Detail, files: &str) -> Vec<String> {
     let mut lines = Vec::from_iter(time_outside_calls(answer));
     lines.extend(borrowed_replies(answer));
+    lines.extend(assumed_answers(answer));
     lines.extend(caveats(answer));
     lines.extend(by_curve(answer, guessed_shape));
 
@@ -190,6 +193,20 @@ fn guessed_shape(sweep: &SeriesSweep) -> Option<String> {
     ))
 }
 
+/// Says which sizes were recorded, if others depend on their replies.
+fn assumed_answers(answer: &SeriesAnswer) -> Option<String> {
+    if !measured_sizes(answer).any(MeasuredSize::assumes_recorded_answers) {
+        return None;
+    }
+    let recorded: BTreeSet<u32> = measured_sizes(answer).filter_map(MeasuredSize::recorded_size).collect();
+    let sizes = list_sizes(&Vec::from_iter(recorded.iter().copied()));
+    Some(match recorded.len() {
+        0 => "These figures assume that the agents answer as the recorded ones did.".to_owned(),
+        1 => format!("Size {sizes} was recorded. Other sizes assume that their agents answer as those did."),
+        _ => format!("Sizes {sizes} were recorded. Other sizes assume that their agents answer as those did."),
+    })
+}
+
 fn borrowed_replies(answer: &SeriesAnswer) -> Option<String> {
     let sizes: Vec<&MeasuredSize> = measured_sizes(answer).collect();
     let borrowed: u64 = sizes.iter().map(|size| size.replies.borrowed).sum();
@@ -234,6 +251,11 @@ fn kind_of_work(sweep: &SeriesSweep) -> Option<String> {
     }
     let [from, to] = [series.smallest(), series.largest()]
         .map(|size| format!("{} at size {}", number::plain(size.figures.calls), size.size));
+    if series.splits_batches() {
+        return Some(format!(
+            "The work counts as fixed, because the calls, {from} and {to}, share about the same tokens."
+        ));
+    }
     let kind = if series.work() == WorkKind::Grows { "growing" } else { "fixed" };
     Some(format!("The work counts as {kind}, because the calls go from {from} to {to}."))
 }

@@ -45,6 +45,8 @@ pub(in crate::replies) struct Chooser {
     mixed_steps: BTreeSet<usize>,
     /// How often each request has failed without having been sent again.
     open_failures: BTreeMap<u64, u32>,
+    /// The steps whose calls avoid their own replies.
+    swapped_steps: BTreeSet<usize>,
 }
 
 impl Chooser {
@@ -68,7 +70,13 @@ impl Chooser {
             caps: file.replies.iter().map(|reply| (reply.place.step, reply.place.cap)).collect(),
             mixed_steps: BTreeSet::new(),
             open_failures: BTreeMap::new(),
+            swapped_steps: BTreeSet::new(),
         }
+    }
+
+    pub(in crate::replies) fn swap(&mut self, steps: &BTreeSet<usize>) {
+        self.swapped_steps.clone_from(steps);
+        self.rotation.shift(steps);
     }
 
     /// If there is no reply, returns the nearest step, and how the call differs from it.
@@ -99,9 +107,12 @@ impl Chooser {
         let own =
             self.own_reply(file, step, request).filter(|own| file.replies[*own].exact == request.exact || fits(own));
         let is_fresh = |&position: &usize| self.is_fresh(file, position, request);
+        let is_swapped = self.swapped_steps.contains(&step);
         let reply = own
+            .filter(|_| !is_swapped)
             .or_else(|| self.replies_about_items(file, step, request).into_iter().find(fits))
             .or_else(|| self.following_replies(file, step, request).into_iter().filter(is_fresh).find(fits))
+            .or_else(|| is_swapped.then(|| self.swapped_reply(step, request, own, &fits)).flatten())
             .or_else(|| self.rotation.replies(Pool::Turn(step, request.turn)).filter(is_fresh).find(fits))
             // The conversation of a larger team may be longer than any recorded one.
             .or_else(|| self.rotation.replies(Pool::Step(step)).filter(is_fresh).find(fits))
@@ -118,6 +129,19 @@ impl Chooser {
             ReplyMatch::Similar
         };
         Ok(Choice { reply, matched, group, is_own: own.is_some(), exact: request.exact })
+    }
+
+    /// Returns an unused reply of the same turn that is not the call's `own`, if there is one.
+    fn swapped_reply(
+        &self,
+        step: usize,
+        request: &Request,
+        own: Option<usize>,
+        fits: &dyn Fn(&usize) -> bool,
+    ) -> Option<usize> {
+        let turn = self.rotation.replies(Pool::Turn(step, request.turn));
+        let unused = turn.take_while(|&position| self.rotation.uses(position) == 0);
+        unused.filter(|&position| Some(position) != own).find(fits).or(own)
     }
 
     /// A failure of the server comes round again, but not for a retry, so no request fails more often than recorded.

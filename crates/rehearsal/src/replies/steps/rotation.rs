@@ -70,6 +70,21 @@ impl Rotation {
         self.queue.range((pool, (0, 0), 0)..=(pool, (u64::MAX, u64::MAX), usize::MAX)).map(|&(_, _, position)| position)
     }
 
+    /// Moves the first reply of each turn of these steps to the end. A reworded prompt then gets another reply too.
+    pub(super) fn shift(&mut self, steps: &BTreeSet<usize>) {
+        let mut first_replies = BTreeMap::new();
+        for &(pool, _, position) in &self.queue {
+            if matches!(pool, Pool::Turn(step, _) if steps.contains(&step)) {
+                first_replies.entry(pool).or_insert(position);
+            }
+        }
+        for position in first_replies.into_values() {
+            self.dequeue(position);
+            self.entries[position].order += self.entries.len() as u64;
+            self.enqueue(position);
+        }
+    }
+
     pub(super) fn uses(&self, position: usize) -> u64 {
         self.entries[position].uses
     }
@@ -79,12 +94,16 @@ impl Rotation {
     }
 
     pub(super) fn count_use(&mut self, position: usize) {
+        self.dequeue(position);
+        self.entries[position].uses += 1;
+        self.enqueue(position);
+    }
+
+    fn dequeue(&mut self, position: usize) {
         let turn = self.turn(position);
         for &pool in &self.entries[position].pools {
             self.queue.remove(&(pool, turn, position));
         }
-        self.entries[position].uses += 1;
-        self.enqueue(position);
     }
 
     fn enqueue(&mut self, position: usize) {

@@ -1,0 +1,176 @@
+//! The extra runs that confirm the recorded size, and that swap its replies. Each is made once, when it is first needed.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
+use std::sync::{Mutex, PoisonError};
+
+use super::{Sign, compare, recorded};
+use crate::calls::Axes;
+use crate::clock::Jumps;
+use crate::launch::LaunchError;
+use crate::launch::command::{PLACEHOLDER, has_placeholder, small_numbers};
+use crate::replies::{Conduct, RunConditions, TypedLimits};
+use crate::runner::attempt::Job;
+use crate::runner::run::Company;
+use crate::runner::{Combination, Outcome, Settings};
+
+/// At most this many guesses of the recorded size are tried.
+const MAX_GUESSES: usize = 3;
+/// Only counts matter, so in real time the replies come almost at once.
+const CALL_TIME_IN_REAL_TIME: f64 = 0.01;
+
+/// Why the examination of a run has ended early.
+pub(super) enum Halt {
+    /// The run gets this outcome instead of its own.
+    Outcome(Outcome),
+    Error(LaunchError),
+}
+
+/// A step, and the sign that it shows.
+type Finding = Option<(usize, Sign)>;
+
+#[derive(Default)]
+pub(in crate::runner) struct Probes {
+    /// The sizes that the file states, or that the numbers in the recorded command show.
+    stated_sizes: Vec<u32>,
+    /// The values of the axes in the recorded command, or else those of the first run. `None` until there is a run.
+    arguments: Option<Axes>,
+    /// True if the recorded command is known to have had those values.
+    knows_arguments: bool,
+    confirmed_sizes: Mutex<Option<Vec<u32>>>,
+    /// The result of each swap, by its steps.
+    swaps: Mutex<BTreeMap<BTreeSet<usize>, Finding>>,
+}
+
+impl Probes {
+    /// Looks for the size and the values that give the command the numbers of the recorded one.
+    pub(in crate::runner) fn find_recorded_command(&mut self, settings: &Settings, combinations: &[Combination]) {
+        let Some(first) = combinations.first().filter(|_| self.arguments.is_none()) else { return };
+        let file = &settings.replies.index;
+        self.stated_sizes = file.runs().iter().filter_map(|run| run.size).collect();
+        self.stated_sizes.sort_unstable();
+        self.stated_sizes.dedup();
+        self.arguments = Some(first.arguments.clone());
+
+        // A command without the placeholder runs at its own size only.
+        let is_sized = has_placeholder(&settings.words);
+        let sizes = if is_sized { file.possible_sizes() } else { vec![first.size()] };
+        let all_arguments: BTreeSet<&Axes> = combinations.iter().map(|combination| &combination.arguments).collect();
+        let mut matches = Vec::new();
+        for arguments in all_arguments {
+            let fitting = sizes.iter().filter(|&&size| has_recorded_numbers(settings, &plain_run(size, arguments)));
+            matches.extend(fitting.map(|&size| (size, arguments)));
+        }
+
+        if let [(_, arguments)] = matches[..] {
+            self.arguments = Some(arguments.clone());
+            self.knows_arguments = true;
+        }
+        if let Some(&(size, _)) = matches.first()
+            && self.stated_sizes.is_empty()
+            && file.numbers().contains(&size)
+            && !has_size_in_preparation(settings)
+        {
+            self.stated_sizes.push(size);
+        }
+    }
+
+    pub(super) fn stated_sizes(&self) -> Vec<u32> {
+        self.stated_sizes.clone()
+    }
+
+    /// Returns true if these values of the axes may differ from the recorded ones.
+    pub(super) fn has_other_arguments(&self, arguments: &Axes) -> bool {
+        !(arguments.is_empty() || (self.knows_arguments && self.arguments.as_ref() == Some(arguments)))
+    }
+}
+
+fn has_recorded_numbers(settings: &Settings, run: &Combination) -> bool {
+    let words: Vec<OsString> = settings.words.iter().map(|word| run.fill_word(word)).collect();
+    small_numbers(&words) == settings.replies.index.numbers()
+}
+
+fn has_size_in_preparation(settings: &Settings) -> bool {
+    settings.prepare.as_ref().is_some_and(|line| line.contains(PLACEHOLDER))
+}
+
+/// Returns a run against the recorded provider, without its rate limits.
+fn plain_run(size: u32, arguments: &Axes) -> Combination {
+    let conditions = RunConditions { limits: Some(TypedLimits::default()), ..RunConditions::as_recorded(size) };
+    Combination { conditions, arguments: arguments.clone(), axes: Axes::default(), repeat: 0 }
+}
+
+/// Returns false if the size cannot be set, or if the user wants the program's tools to act only once.
+fn may_probe(job: &Job<'_>) -> bool {
+    let settings = &job.shared.settings;
+    let can_set_size = has_placeholder(&settings.words) || has_size_in_preparation(settings);
+    can_set_size && job.shared.isolates_runs() && settings.jumps != Jumps::Never
+}
+
+/// Returns the stated sizes, or else the one at which the program makes exactly the recorded requests, if any.
+pub(super) fn recorded_sizes(job: &Job<'_>) -> Result<Vec<u32>, Halt> {
+    let probes = &job.shared.probes;
+    if !probes.stated_sizes.is_empty() || !may_probe(job) {
+        return Ok(probes.stated_sizes());
+    }
+
+    let mut confirmed = probes.confirmed_sizes.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(sizes) = &*confirmed {
+        return Ok(sizes.clone());
+    }
+    for size in job.shared.settings.replies.index.possible_sizes().into_iter().take(MAX_GUESSES) {
+        if let Some(conduct) = probe(job, size, &BTreeSet::new())?
+            && conduct.steps_with_new_prompts().is_empty()
+            && conduct.calls() == recorded(job, size).calls()
+        {
+            return Ok(confirmed.insert(vec![size]).clone());
+        }
+    }
+    Ok(confirmed.insert(Vec::new()).clone())
+}
+
+/// Runs a recorded size with the replies of these steps swapped, and returns the sign that this shows.
+pub(super) fn swap(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Result<Finding, Halt> {
+    let recorded = recorded(job, size);
+    let steps: BTreeSet<usize> = steps.iter().copied().filter(|&step| recorded.has_alternatives(step)).collect();
+    if steps.is_empty() || !may_probe(job) || job.shared.settings.replies.index.reveals_prompts() {
+        return Ok(None);
+    }
+
+    let mut swaps = job.shared.probes.swaps.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(finding) = swaps.get(&steps) {
+        return Ok(finding.clone());
+    }
+    let swapped = probe(job, size, &steps)?;
+    let mut finding = compare(size, &steps, &recorded, swapped.as_ref());
+    if finding.is_some() {
+        // The program may have been edited since the recording.
+        let plain = probe(job, size, &BTreeSet::new())?;
+        finding = plain.and_then(|plain| compare(size, &steps, &plain, swapped.as_ref()));
+    }
+    swaps.insert(steps, finding.clone());
+    Ok(finding)
+}
+
+/// Makes a run that the user does not see. Returns `None` if it has no result.
+fn probe(job: &Job<'_>, size: u32, swapped_steps: &BTreeSet<usize>) -> Result<Option<Conduct>, Halt> {
+    let mut combination = plain_run(size, &job.shared.probes.arguments.clone().unwrap_or_default());
+    combination.conditions.swapped_steps.clone_from(swapped_steps);
+
+    let mut jumps = job.shared.timekeeper.jumps();
+    loop {
+        if jumps == Jumps::Never {
+            combination.conditions.call_time = CALL_TIME_IN_REAL_TIME;
+        }
+        let quiet_job = Job { combination: &combination, company: Company::Alone, report: &drop, ..*job };
+        let attempt = quiet_job.attempt(jumps).map_err(Halt::Error)?;
+        match attempt.outcome {
+            outcome if matches!(outcome, Outcome::Interrupted) || outcome.may_have_reached_provider() => {
+                return Err(Halt::Outcome(outcome));
+            }
+            Outcome::Finished(_) => return Ok(Some(attempt.conduct)),
+            _ if jumps == Jumps::UntilContact && attempt.findings.contact.is_some() => jumps = Jumps::Never,
+            _ => return Ok(None),
+        }
+    }
+}
