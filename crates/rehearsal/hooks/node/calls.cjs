@@ -10,6 +10,7 @@ const flows = require("./flows.cjs");
 const replies = require("./replies.cjs");
 const steps = require("./steps.cjs");
 const stopwatch = require("./stopwatch.cjs");
+const tools = require("./tools.cjs");
 
 const IS_REHEARSAL = Boolean(process.env.BROOKS_STAND_IN);
 
@@ -78,6 +79,13 @@ class Call {
   /** @type {Record<string, string>} */
   retryHeaders = {};
   contentType = "";
+  location = "";
+  method = "POST";
+  /**
+   * The tool whose reply this is, unless the request turns out to be a model call.
+   * @type {string | undefined}
+   */
+  tool = undefined;
   /**
    * How the stand-in of a rehearsal chose the reply.
    * @type {string | null}
@@ -127,6 +135,7 @@ class Call {
       if (LIMIT_HEADER.test(name) && LIMIT_VALUE.test(String(value))) this.limits[name] = String(value);
       if (RETRY_HEADERS.includes(name)) this.retryHeaders[name] = String(value);
       if (name === "content-type") this.contentType = String(value);
+      if (name === "location") this.location = String(value);
       if (name === "x-brooks-rehearsed" && IS_REHEARSAL) this.rehearsed = String(value);
       if (name === "x-brooks-group" && IS_REHEARSAL) this.standInGroup = Number(value);
     }
@@ -169,11 +178,15 @@ class Call {
     const now = stopwatch.now();
     const body = Buffer.concat(this.request).toString();
     const request = content.parse(body)[0] ?? {};
-    const replyBody = safely("decode", () => this.decode(Buffer.concat(this.chunks)).toString()) ?? "";
+    const replyBytes = safely("decode", () => this.decode(Buffer.concat(this.chunks))) ?? Buffer.alloc(0);
+    const replyBody = replyBytes.toString();
     const reply = new content.Reply(replyBody);
 
-    const model = this.modelToRecord(request, reply);
-    if (!model) return;
+    const model = endpoints.isModelCall(this.method, this.path) && this.modelToRecord(request, reply);
+    if (!model) {
+      if (this.tool && this.status !== null) this.sendForTool(body, replyBytes);
+      return;
+    }
 
     // A program may drop the connection as soon as it has the last event.
     if (reply.isComplete) failure = undefined;
@@ -224,6 +237,25 @@ class Call {
   }
 
   /**
+   * @param {string} request
+   * @param {Buffer} reply
+   */
+  sendForTool(request, reply) {
+    replies.send({
+      tool: this.tool,
+      method: this.method,
+      address: this.address,
+      start: stopwatch.dateOf(this.clockAtStart),
+      duration_s: (this.clockAtLastChunk - this.clockAtStart) / 1000,
+      status: this.status,
+      headers: this.headers,
+      request,
+      reply_headers: { "content-type": this.contentType || undefined, location: this.location || undefined },
+      reply_base64: reply.toString("base64"),
+    });
+  }
+
+  /**
    * Returns the model of the request, or nothing if the request gets no row.
    * @param {Record<string, any>} request
    * @param {InstanceType<typeof content.Reply>} reply
@@ -269,17 +301,21 @@ class Call {
 }
 
 /**
- * Returns a new call if the request goes to a model.
+ * Returns a new call if the request goes to a model or a tool.
  * @param {string} method
- * @param {string} host
+ * @param {string} server a host, which may have a port
  * @param {string} target the path, with or without a query
  */
-function begin(method, host, target) {
+function begin(method, server, target) {
   const [path] = target.split(/[?#]/);
-  if (endpoints.isModelCall(method, path)) return new Call(host, path);
+  const tool = replies.IS_WANTED ? tools.toolOf(server, path) : undefined;
+  if (tool || endpoints.isModelCall(method, path)) {
+    return Object.assign(new Call(server.replace(/:\d+$/, ""), path), { method, tool });
+  }
 
   const api = endpoints.unrecordedApi(method, path);
   if (api) report("unrecorded", api);
+  else if (replies.IS_WANTED) tools.noteOtherServer(server);
   return undefined;
 }
 

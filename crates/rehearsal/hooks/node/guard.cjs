@@ -20,6 +20,16 @@ function matches(host, pattern) {
 }
 
 /**
+ * Returns the port in the arguments of `Socket.connect`, if the server is on this machine.
+ * @param {any[]} args
+ */
+function localPort(args) {
+  const [first, second] = Array.isArray(args[0]) ? args[0] : args;
+  const { host, port } = typeof first === "object" && first !== null ? first : { host: second, port: first };
+  return typeof host !== "string" || LOCAL_HOST.test(host) ? Number(port) || undefined : undefined;
+}
+
+/**
  * Returns the host in the arguments of `Socket.connect`, if it must be refused.
  * @param {any[]} args
  * @returns {string | undefined}
@@ -56,4 +66,4 @@ function guardSockets() {
   Socket.prototype.connect = guarded;
 }
 
-module.exports = { guardSockets, refusedHost };
+module.exports = { guardSockets, localPort, refusedHost };

@@ -1,4 +1,4 @@
-// Notes each HTTP attempt at a model, for `brooks record`. It hooks `fetch` and `node:http`, which `node:https` uses.
+// Notes each HTTP attempt at a model, for `brooks record`. It hooks `fetch`, undici, and `node:http` with `node:https`.
 "use strict";
 
 if (process.env.BROOKS_CHANCE) require("./chance.cjs").seedChance();
@@ -7,6 +7,9 @@ startVirtualClock();
 const { IS_REHEARSAL, begin, finishOpenCalls, report, safely } = require("./calls.cjs");
 const { watchingQueue } = require("./dispatchers.cjs");
 const { watchSockets } = require("./sockets.cjs");
+const { before, bytesOf, decompress, failureOf, headersOf, isRequest } = require("./taps.cjs");
+const { hookUndici } = require("./undici.cjs");
+const { watchUnseenClients } = require("./unseen.cjs");
 
 /** @typedef {NonNullable<ReturnType<typeof begin>>} Call */
 /** @typedef {import("node:http").ClientRequest} ClientRequest */
@@ -16,39 +19,11 @@ const { watchSockets } = require("./sockets.cjs");
 const READ_AHEAD_BYTES = 1 << 20;
 
 /**
- * Returns a copy of a request's body, unless it is a stream or a form.
- * @param {unknown} body
- * @returns {Buffer[]}
- */
-function bytesOf(body) {
-  if (typeof body === "string") return [Buffer.from(body)];
-  if (body instanceof ArrayBuffer) return [Buffer.from(body.slice(0))];
-  if (ArrayBuffer.isView(body)) return [Buffer.from(new Uint8Array(body.buffer, body.byteOffset, body.byteLength))];
-  return [];
-}
-
-/** @param {unknown} error */
-function failureOf(error) {
-  return error instanceof Error && error.name === "AbortError" ? "error_cancelled" : "error";
-}
-
-/**
- * Lists the headers of a request. An iterator is left alone, because the request could not use it afterwards.
- * @param {any} headers an object, a list of pairs, or an instance of `Headers`
- * @returns {[string, string][]}
- */
-function headersOf(headers) {
-  if (!headers || typeof headers.next === "function") return [];
-  const pairs = headers[Symbol.iterator] ? [...headers] : Object.entries(headers);
-  return pairs.map((pair) => [String(pair?.[0]), String(pair?.[1])]);
-}
-
-/**
  * @param {string | URL | Request} input
  * @param {RequestInit} [options]
  */
 function beginFetch(input, options) {
-  const request = input instanceof Request ? input : undefined;
+  const request = isRequest(input) ? input : undefined;
   let url;
   try {
     url = new URL(request?.url ?? String(input));
@@ -57,16 +32,17 @@ function beginFetch(input, options) {
     return undefined;
   }
 
-  // No model takes a form.
-  if (options?.body instanceof FormData || options?.body instanceof URLSearchParams) return undefined;
-
-  const call = begin(options?.method ?? request?.method ?? "GET", url.hostname, url.pathname);
+  const call = begin(options?.method ?? request?.method ?? "GET", url.host, url.pathname);
   if (!call) return undefined;
 
   call.address = url.href;
   call.port = Number(url.port) || null;
   call.headers = headersOf(options?.headers ?? request?.headers);
-  if (options?.body) {
+  const kind = Object(options?.body)[Symbol.toStringTag];
+  if (kind === "FormData" || kind === "URLSearchParams") {
+    // No model takes a form, so this marks the request as one to a tool.
+    call.request = bytesOf((kind === "URLSearchParams" && String(options?.body)) || "form=");
+  } else if (options?.body) {
     call.request = bytesOf(options.body);
   } else if (request && !request.bodyUsed) {
     // The copy is complete once the body has been sent, and so before the call ends.
@@ -129,7 +105,7 @@ function tapped(call, body) {
  */
 function resembling(copy, original) {
   const { url, redirected, type, headers } = original;
-  const clone = () => resembling(Response.prototype.clone.call(copy), original);
+  const clone = () => resembling(Object.getPrototypeOf(copy).clone.call(copy), original);
   for (const [name, value] of Object.entries({ url, redirected, type, headers, clone })) {
     Object.defineProperty(copy, name, { value, configurable: true, writable: true });
   }
@@ -147,15 +123,17 @@ function watchFetch(call, response) {
     call.finish();
     return response;
   }
-  return resembling(new Response(tapped(call, response.body), response), response);
+  const SameResponse = /** @type {typeof Response} */ (response.constructor);
+  return resembling(new SameResponse(tapped(call, response.body), response), response);
 }
 
-function patchFetch() {
-  const original = globalThis.fetch;
+/** @param {{ fetch: typeof fetch }} owner */
+function patchFetch(owner = globalThis) {
+  const original = owner.fetch;
   // Node has had `fetch` since version 18.
   if (!original) return;
 
-  globalThis.fetch = function fetch(input, options = undefined) {
+  owner.fetch = function fetch(input, options = undefined) {
     const call = safely("fetch", () => beginFetch(input, options));
     if (!call) return original(input, options);
 
@@ -169,38 +147,6 @@ function patchFetch() {
       },
     );
   };
-}
-
-/**
- * Runs `action` with the receiver and the arguments of a method, just before that method.
- * @param {any} owner
- * @param {string} name
- * @param {(receiver: any, ...args: any[]) => void} action
- */
-function before(owner, name, action) {
-  const method = owner[name];
-  /**
-   * @this {unknown}
-   * @param {unknown[]} args
-   */
-  function wrapper(...args) {
-    safely(name, () => action(this, ...args));
-    return method.apply(this, args);
-  }
-  Object.defineProperty(owner, name, { value: wrapper, configurable: true, writable: true });
-}
-
-/**
- * @param {string | undefined} encoding
- * @param {Buffer} raw
- */
-function decompress(encoding, raw) {
-  if (!encoding || encoding === "identity" || raw.length === 0) return raw;
-
-  // The flush modes accept a stream that was cut off.
-  const zlib = require("node:zlib");
-  if (encoding === "br") return zlib.brotliDecompressSync(raw, { finishFlush: zlib.constants.BROTLI_OPERATION_FLUSH });
-  return zlib.unzipSync(raw, { finishFlush: zlib.constants.Z_SYNC_FLUSH });
 }
 
 /**
@@ -251,7 +197,7 @@ function patchHttp() {
    */
   function send(request, chunk) {
     if (!calls.has(request)) {
-      const call = begin(request.method, request.host, request.path);
+      const call = begin(request.method, String(request.getHeader("host") ?? request.host), request.path);
       calls.set(request, call);
       if (call) {
         call.address = request.path;
@@ -285,7 +231,14 @@ function startVirtualClock() {
 }
 
 if (process.env.BROOKS_SANDBOX) require("./writes.cjs").guardWrites();
-const PATCHES = { fetch: patchFetch, "node:http": patchHttp, "node:net": watchSockets, WebSocket: watchWebSockets };
+const PATCHES = {
+  fetch: patchFetch,
+  "node:child_process": watchUnseenClients,
+  "node:http": patchHttp,
+  "node:net": watchSockets,
+  undici: () => hookUndici(patchFetch),
+  WebSocket: watchWebSockets,
+};
 for (const [name, patch] of Object.entries(PATCHES)) {
   try {
     patch();

@@ -12,30 +12,36 @@ const { urlToHttpOptions } = require("node:url");
 const { forStandIn } = require("./dispatchers.cjs");
 const { isForOtherService } = require("./endpoints.cjs");
 const { HOST, ORIGIN, PORT, movedPath } = require("./stand_in.cjs");
+const { isRequest } = require("./taps.cjs");
 
 const STAND_IN = { protocol: "http:", host: HOST, hostname: HOST, port: PORT, socketPath: undefined };
 
-function redirectFetch() {
-  const send = globalThis.fetch;
+/** @param {{ fetch: typeof fetch }} owner */
+function redirectFetch(owner = globalThis) {
+  const send = owner.fetch;
   if (!send) return;
 
   /**
    * @param {Request} request
    * @param {RequestInit | undefined} options
-   * @param {string} path at the stand-in
+   * @param {(body: unknown) => string | undefined} pathFor returns the path at the stand-in
    */
-  async function sendRequest(request, options, path) {
+  async function sendRequest(request, options, pathFor) {
     const { method, headers, signal } = request;
-    const body = options?.body ?? (await request.clone().arrayBuffer());
-    if (isForOtherService(path, body)) return send(request, options);
+    const body = options?.body ?? (request.body && (await request.clone().arrayBuffer()));
+    const path = pathFor(body);
+    if (!path) return send(request, options);
     return send(ORIGIN + path, { method, headers, signal, ...forStandIn(options), body });
   }
 
-  globalThis.fetch = function fetch(input, options = undefined) {
-    const request = input instanceof Request ? input : undefined;
-    const path = movedPath(options?.method ?? request?.method ?? "GET", request?.url ?? String(input), options?.body);
+  owner.fetch = function fetch(input, options = undefined) {
+    const request = isRequest(input) ? input : undefined;
+    const [method, url] = [options?.method ?? request?.method ?? "GET", request?.url ?? String(input)];
+    const path = movedPath(method, url, options?.body);
     if (!path) return send(input, options);
-    return request ? sendRequest(request, options, path) : send(ORIGIN + path, forStandIn(options));
+    // Only now does the stack hold the program's frames, so a model call keeps this path.
+    const pathFor = (/** @type {unknown} */ body) => (isForOtherService(path, body) ? movedPath(method, url, body) : path);
+    return request ? sendRequest(request, options, pathFor) : send(ORIGIN + path, forStandIn(options));
   };
 }
 
@@ -109,7 +115,8 @@ function redirectHttp() {
       const hasUrl = typeof args[0] === "string" || args[0] instanceof URL;
       const given = args.slice(hasUrl ? 1 : 0).find((arg) => typeof arg === "object");
       const options = { ...(hasUrl ? urlToHttpOptions(new URL(args[0])) : {}), ...given };
-      const server = `${library === https ? "https" : "http"}://${options.hostname ?? options.host}`;
+      const port = options.port ? `:${options.port}` : "";
+      const server = `${library === https ? "https" : "http"}://${options.hostname ?? options.host}${port}`;
       const pathFor = (/** @type {unknown} */ body) => {
         return movedPath(options.method ?? "GET", options.path ?? "/", body, server);
       };
@@ -121,7 +128,9 @@ function redirectHttp() {
       if (canWaitForBody(options)) return send({ ...options, agent: waitingAgent(agent, pathFor) }, callback);
       return sendPlain({ ...options, ...STAND_IN, path, agent: twinOf(agent), createConnection: undefined }, callback);
     }
-    Object.assign(library, { request });
+    // The original `get` would call the original `request`.
+    const get = (/** @type {any[]} */ ...args) => request(...args).end();
+    Object.assign(library, { get, request });
   }
   syncBuiltinESMExports();
 }

@@ -23,4 +23,4 @@ function send(exchange) {
   connection.write(`${JSON.stringify({ ...exchange, environment: process.env })}\n`);
 }
 
-module.exports = { prepare, send };
+module.exports = { IS_WANTED: Boolean(PORT), prepare, send };

@@ -4,7 +4,7 @@
 const { errorMonitor } = require("node:events");
 const { Server, Socket } = require("node:net");
 const { append, report } = require("./events.cjs");
-const { refusedHost } = require("./guard.cjs");
+const { localPort, refusedHost } = require("./guard.cjs");
 
 /** A call to one of these ports may be passed on by a gateway. */
 function watchServers() {
@@ -24,7 +24,7 @@ function watchServers() {
   Server.prototype.listen = watched;
 }
 
-/** A rehearsal may refuse these hosts without changing what the program does. */
+/** A rehearsal compares these servers with those that the recorded program could not reach. */
 function watchFailures() {
   const connect = Socket.prototype.connect;
 
@@ -34,12 +34,16 @@ function watchFailures() {
    */
   function watched(...args) {
     const host = refusedHost(args);
-    if (host !== undefined) {
-      const fail = () => report("unreachable", host);
+    const port = localPort(args);
+    if (host !== undefined || port !== undefined) {
+      const fail = () => (host === undefined ? append({ closed_port: port }) : report("unreachable", host));
       // Unlike a listener for `error`, a monitor does not count as handling the error.
       /** @type {import("node:events").EventEmitter} */
       const events = this;
-      events.once(errorMonitor, fail).once("connect", () => events.off(errorMonitor, fail));
+      events.once(errorMonitor, fail).once("connect", () => {
+        events.off(errorMonitor, fail);
+        if (port !== undefined) append({ open_port: port });
+      });
     }
     return Reflect.apply(connect, this, args);
   }
@@ -48,7 +52,7 @@ function watchFailures() {
 
 function watchSockets() {
   watchServers();
-  if (process.env.BROOKS_REPLIES) watchFailures();
+  if (process.env.BROOKS_REPLIES || process.env.BROOKS_STAND_IN) watchFailures();
 }
 
 module.exports = { watchSockets };

@@ -44,6 +44,10 @@ const HOOKS: &[(&str, &str)] = hooks![
     "node/stand_in.cjs",
     "node/steps.cjs",
     "node/stopwatch.cjs",
+    "node/taps.cjs",
+    "node/tools.cjs",
+    "node/undici.cjs",
+    "node/unseen.cjs",
     "node/writes.cjs",
     "python/_brooks_record/__init__.py",
     "python/_brooks_record/call_paths.py",
@@ -67,10 +71,13 @@ const HOOKS: &[(&str, &str)] = hooks![
     "python/_brooks_record/steps.py",
     "python/_brooks_record/stopwatch.py",
     "python/_brooks_record/taps.py",
+    "python/_brooks_record/tools.py",
+    "python/_brooks_record/unseen.py",
     "python/_brooks_record/wire.py",
     "python/_brooks_record/working_copy.py",
     "python/_brooks_record/writes.py",
     "python/sitecustomize.py",
+    "shell/unseen.sh",
 ];
 
 /// A hook that cannot write an event renames this file to `lost-ERROR`, which needs no descriptor and no space.
@@ -124,7 +131,7 @@ impl HookFolder {
 
         // The salt is never on the disk, so the hashes are useless even if the folder is left behind.
         command.env("PYTHONPATH", python_path).env("NODE_OPTIONS", node_options).env("BROOKS_RECORD_SALT", &*SALT);
-        Ok(())
+        super::unseen::watch(command, self.path()).map_err(|error| self.failure(error))
     }
 
     /// Reads the events that the hooks have written so far.

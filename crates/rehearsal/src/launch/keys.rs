@@ -1,7 +1,11 @@
 //! The keys of model providers, which a recording masks and a rehearsal replaces.
 
+pub(crate) const DUMMY_KEY: &str = "brooks-rehearsal";
+/// An older file of replies cannot say whether the variables from this position on were set.
+pub(crate) const NEW_IN_FORMAT_3: usize = 30;
+
 /// The variables from which the clients of model providers read their keys.
-pub const KEY_VARIABLES: [&str; 30] = [
+pub const KEY_VARIABLES: [&str; 49] = [
     "AI_GATEWAY_API_KEY",
     "ANTHROPIC_API_KEY",
     "ANTHROPIC_AUTH_TOKEN",
@@ -32,4 +36,23 @@ pub const KEY_VARIABLES: [&str; 30] = [
     "TOGETHER_API_KEY",
     "VOYAGE_API_KEY",
     "XAI_API_KEY",
+    "ANTHROPIC_AWS_API_KEY",
+    "ANTHROPIC_FOUNDRY_API_KEY",
+    "ANTHROPIC_FOUNDRY_AUTH_TOKEN",
+    "AZURE_AD_TOKEN",
+    "CLAUDE_CODE_OAUTH_TOKEN",
+    "CODESTRAL_API_KEY",
+    "CODEX_API_KEY",
+    "FIREWORKS_AI_API_KEY",
+    "HUGGINGFACE_API_KEY",
+    "LITELLM_API_KEY",
+    "MINIMAX_API_KEY",
+    "NVIDIA_NIM_API_KEY",
+    "PERPLEXITYAI_API_KEY",
+    "PORTKEY_API_KEY",
+    "REPLICATE_API_KEY",
+    "REPLICATE_API_TOKEN",
+    "SAMBANOVA_API_KEY",
+    "VERCEL_AI_GATEWAY_API_KEY",
+    "ZAI_API_KEY",
 ];

@@ -6,6 +6,7 @@
 //! | install the hooks, and read their events | `hook_folder` |
 //! | run a recorded program, and pass signals on to it | `child` |
 //! | receive its replies | `reply_receiver` |
+//! | notice the commands that call a model without the hooks | `unseen` |
 //! | the variables that hold the keys of providers | `keys` |
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "processes need files, clocks and threads")]
@@ -15,6 +16,7 @@ pub mod command;
 mod hook_folder;
 mod keys;
 mod reply_receiver;
+mod unseen;
 
 use std::io::Error as IoError;
 use std::path::PathBuf;
@@ -22,7 +24,8 @@ use std::path::PathBuf;
 pub use self::hook_folder::HookFolder;
 pub(crate) use self::hook_folder::private_folder;
 pub use self::keys::KEY_VARIABLES;
-pub use self::reply_receiver::ReplyReceiver;
+pub(crate) use self::keys::{DUMMY_KEY, NEW_IN_FORMAT_3};
+pub use self::reply_receiver::{Received, ReplyReceiver};
 use crate::calls::UsageReader;
 
 /// What the crates above this one know about providers.

@@ -8,38 +8,55 @@ use std::time::Duration;
 
 use super::LaunchError;
 use crate::calls::UsageReader;
-use crate::replies::Exchange;
+use crate::replies::{Exchange, ToolExchange};
 use crate::stand_in::local_server::{LocalServer, Session};
 
 /// After the command has ended, a process that outlives it is given up after this much silence.
 const MAX_SILENCE: Duration = Duration::from_millis(200);
 
+/// The exchanges of one run.
+#[derive(Default)]
+pub struct Received {
+    pub calls: Vec<Exchange>,
+    pub tools: Vec<ToolExchange>,
+}
+
 /// Listens during one run.
 pub struct ReplyReceiver {
     server: LocalServer,
     exchanges: Receiver<Exchange>,
+    tool_exchanges: Receiver<ToolExchange>,
 }
 
 impl ReplyReceiver {
-    pub fn start(salt: &str, read_usage: UsageReader, command: &mut Command) -> Result<ReplyReceiver, LaunchError> {
+    /// The exchanges with the `tools` are received too. Each is a host, which may have a port.
+    pub fn start(
+        salt: &str,
+        tools: &[String],
+        read_usage: UsageReader,
+        command: &mut Command,
+    ) -> Result<ReplyReceiver, LaunchError> {
         let (sender, exchanges) = channel();
+        let (tool_sender, tool_exchanges) = channel();
         let salt = salt.to_owned();
         let server = LocalServer::start(move |stream, session| {
             read_messages(stream, session, &mut |message| {
                 if let Some(exchange) = Exchange::parse(&salt, message, read_usage) {
                     let _ = sender.send(exchange);
+                } else if let Some(exchange) = ToolExchange::parse(&salt, message) {
+                    let _ = tool_sender.send(exchange);
                 }
             });
         });
 
         let server = server.map_err(LaunchError::cannot_listen)?;
-        command.env("BROOKS_REPLIES", server.variable());
-        Ok(ReplyReceiver { server, exchanges })
+        command.env("BROOKS_REPLIES", server.variable()).env("BROOKS_TOOLS", tools.join(","));
+        Ok(ReplyReceiver { server, exchanges, tool_exchanges })
     }
 
-    pub fn finish(self) -> Vec<Exchange> {
+    pub fn finish(self) -> Received {
         self.server.finish();
-        self.exchanges.try_iter().collect()
+        Received { calls: self.exchanges.try_iter().collect(), tools: self.tool_exchanges.try_iter().collect() }
     }
 }
 

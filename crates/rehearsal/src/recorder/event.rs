@@ -23,10 +23,17 @@ pub(super) enum Event {
     Skipped(IgnoredAny),
     /// A rehearsal has refused a connection to the named host.
     Refused(String),
-    /// A connection to the named host has failed while replies were recorded.
+    /// A connection to the named host has failed.
     Unreachable(String),
     /// A rehearsal has refused a write to this path.
     RefusedWrite(PathBuf),
+    /// The program has used this client, whose model calls the hooks cannot see.
+    Unseen(String),
+    /// While replies were recorded, a request that is not for a model went to this host, which may have a port.
+    Called(String),
+    /// A connection to this port of the same machine was accepted.
+    OpenPort(u32),
+    ClosedPort(u32),
     Serving(ServedPort),
     Unrecorded(UnrecordedApi),
     Call(Box<CallEvent>),

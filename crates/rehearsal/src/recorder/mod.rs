@@ -65,8 +65,12 @@ pub struct HookReport {
     pub refused: BTreeMap<String, usize>,
     /// The paths outside its copy to which a rehearsed program tried to write.
     pub refused_writes: BTreeSet<PathBuf>,
-    /// The hosts that the program could not reach while its replies were recorded.
+    /// The hosts that the program could not reach. A server on the same machine is written as `localhost:8000`.
     pub unreachable: BTreeSet<String>,
+    /// The clients whose model calls the hooks cannot see.
+    pub unseen: BTreeSet<String>,
+    /// The hosts of the requests that were not for a model, with their ports unless those are the usual ones.
+    pub called: BTreeSet<String>,
     pub unrecorded: BTreeSet<UnrecordedApi>,
     /// Why a hook could not write some of its events.
     pub loss: Option<LossCause>,
@@ -110,6 +114,7 @@ impl RecordedProgram {
         let mut hooks = HookReport::default();
         let mut found: Vec<(usize, Call, ReplySample)> = Vec::new();
         let mut served = BTreeSet::new();
+        let mut is_port_open: BTreeMap<u32, bool> = BTreeMap::new();
         let mut line_count = 0;
         let mut sites = BTreeSet::new();
         read_events(&mut |line| {
@@ -124,12 +129,22 @@ impl RecordedProgram {
                 Some(Event::Refused(host)) => *hooks.refused.entry(host).or_default() += 1,
                 Some(Event::Unreachable(host)) => drop(hooks.unreachable.insert(host)),
                 Some(Event::RefusedWrite(path)) => drop(hooks.refused_writes.insert(path)),
+                Some(Event::Unseen(client)) => drop(hooks.unseen.insert(client)),
+                Some(Event::Called(host)) => drop(hooks.called.insert(host)),
+                Some(Event::OpenPort(port)) => drop(is_port_open.insert(port, true)),
+                Some(Event::ClosedPort(port)) => drop(is_port_open.entry(port).or_default()),
                 Some(Event::Serving(port)) => drop(served.insert(port)),
                 Some(Event::Unrecorded(api)) => drop(hooks.unrecorded.insert(api)),
                 None => hooks.damaged += 1,
             }
             line_count += 1;
         })?;
+
+        // A program may try its own server before that has started.
+        is_port_open.retain(|&port, &mut is_open| !is_open && served.iter().all(|own| own.port != port));
+        hooks.unreachable.extend(is_port_open.into_keys().map(local_server));
+        let own_ports: BTreeSet<u32> = served.iter().map(|own| own.port).collect();
+        hooks.called.retain(|host| own_ports.iter().all(|port| !host.ends_with(&format!(":{port}"))));
 
         found.sort_by(|(_, one, _), (_, other, _)| one.order(other));
         let (mut requests, origins): (Vec<Call>, Vec<_>) =
@@ -236,14 +251,25 @@ impl RecordedProgram {
     ///
     /// Those of `out`.
     pub fn write(&self, out: &mut dyn Write) -> IoResult<()> {
-        rows::write(&self.calls, &self.placements, self.label, &self.axes, out)
+        rows::write(&self.calls, &self.placements, self.label, &self.axes, &self.hooks.unseen, out)
     }
 
     /// Returns the figures of the summary.
     pub fn totals(&self) -> RecordedTotals {
         let totals = RecordedTotals::new(&self.calls, &self.placements, self.ignored_limits.clone());
-        RecordedTotals { hop_starts: self.hop_starts.clone(), unreachable: self.hooks.unreachable.clone(), ..totals }
+        RecordedTotals {
+            hop_starts: self.hop_starts.clone(),
+            unreachable: self.hooks.unreachable.clone(),
+            unseen: self.hooks.unseen.clone(),
+            called: self.hooks.called.clone(),
+            ..totals
+        }
     }
+}
+
+/// Names a port of this machine, whichever of its addresses was used.
+pub(crate) fn local_server(port: u32) -> String {
+    format!("localhost:{port}")
 }
 
 /// Rounds as the rows do. A date is accurate to a quarter of a microsecond, so that error is removed first.

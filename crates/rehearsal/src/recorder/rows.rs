@@ -1,6 +1,6 @@
 //! Writes the rows of the file.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Result as IoResult, Write};
 
 use serde_json::{Map, Value, json};
@@ -75,6 +75,7 @@ pub(super) fn write(
     placements: &[Placement],
     run: Option<RunLabel>,
     axes: &Axes,
+    unseen: &BTreeSet<String>,
     out: &mut dyn Write,
 ) -> IoResult<()> {
     let mut thread_numbers = BTreeMap::new();
@@ -88,6 +89,9 @@ pub(super) fn write(
         let mut row = row(call, placement, thread, job, run, calls.len());
         if !axes.is_empty() {
             row.insert("axes".to_owned(), json!(axes));
+        }
+        if !unseen.is_empty() {
+            row.insert("unseen".to_owned(), json!(Vec::from_iter(unseen.iter().cloned()).join(", ")));
         }
         writeln!(out, "{}", Value::Object(row))?;
     }

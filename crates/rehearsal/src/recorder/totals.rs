@@ -8,7 +8,7 @@ use super::limits::{LimitKind, OtherLimit};
 use super::tasks::Placement;
 
 /// The totals of a recorded program.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct RecordedTotals {
     /// All attempts, including those that failed.
     pub calls: usize,
@@ -32,6 +32,12 @@ pub struct RecordedTotals {
     pub hop_starts: Vec<f64>,
     /// The hosts that the program could not reach.
     pub unreachable: BTreeSet<String>,
+    /// The clients whose model calls are missing.
+    pub unseen: BTreeSet<String>,
+    /// The hosts of the requests that were not for a model.
+    pub called: BTreeSet<String>,
+    /// The ports of this machine to which model calls went.
+    pub local_ports: BTreeSet<u32>,
 }
 
 impl RecordedTotals {
@@ -58,6 +64,7 @@ impl RecordedTotals {
             limits,
             ignored_limits,
             other_limits: calls.iter().flat_map(|call| call.other_limits.iter().copied()).collect(),
+            local_ports: calls.iter().filter_map(|call| call.local_port).collect(),
             ..RecordedTotals::default()
         }
     }

@@ -14,6 +14,7 @@ use super::prompt_cache::{Prefixes, PromptCache, RecordedCache};
 use super::request::Request;
 use super::steps::collector::{RecordedRequest, StepCollector};
 use super::steps::recorded::StepPlace;
+use super::tools::{ToolExchange, ToolReply, Tools};
 use super::{body, dialect, errors, ids, masking, shape, unanswered};
 use crate::calls::{Usage, UsageReader};
 use crate::recorder::{CallPlace, Frame, RecordedTotals};
@@ -224,7 +225,7 @@ fn note_known_prefixes(exchanges: &mut [Exchange]) {
 }
 
 /// Rounds to a tenth of a millisecond.
-fn rounded(seconds: f64) -> f64 {
+pub(super) fn rounded(seconds: f64) -> f64 {
     (seconds.max(0.0) * 1e4).round() / 1e4
 }
 
@@ -232,6 +233,7 @@ fn rounded(seconds: f64) -> f64 {
 pub struct ReplyCollector {
     header: Header,
     replies: Vec<Reply>,
+    tool_replies: Vec<ToolReply>,
     steps: StepCollector,
     /// The only variables that the file may name.
     known_variables: &'static [&'static str],
@@ -248,10 +250,21 @@ impl ReplyCollector {
             variables: BTreeSet::new(),
             limits: BTreeMap::new(),
             unreachable: BTreeSet::new(),
+            called: BTreeSet::new(),
+            local_ports: BTreeSet::new(),
+            unseen: BTreeSet::new(),
+            tools: Tools::default(),
             numbers: Vec::new(),
             steps: Vec::new(),
         };
-        ReplyCollector { header, replies: Vec::new(), steps: StepCollector::default(), known_variables, secrets }
+        ReplyCollector {
+            header,
+            replies: Vec::new(),
+            tool_replies: Vec::new(),
+            steps: StepCollector::default(),
+            known_variables,
+            secrets,
+        }
     }
 
     /// Notes the small numbers among the arguments of the command.
@@ -261,6 +274,16 @@ impl ReplyCollector {
 
     pub fn reply_count(&self) -> usize {
         self.replies.len()
+    }
+
+    /// Adds the exchanges of a run with its tools. Add the run itself afterwards, which masks their secrets.
+    pub fn add_tools(&mut self, mut exchanges: Vec<ToolExchange>) {
+        exchanges.sort_by(|one, other| one.start.total_cmp(&other.start));
+        for exchange in exchanges {
+            self.header.tools.add(&exchange);
+            self.secrets.add_all(exchange.secrets);
+            self.tool_replies.push(exchange.reply);
+        }
     }
 
     /// `places` has the calls of the run, in order of start.
@@ -280,6 +303,11 @@ impl ReplyCollector {
         self.header.runs.push(Run { size, peak: totals.peak as u32, replies: exchanges.len(), span_s });
         self.header.limits.extend(totals.limits.clone());
         self.header.unreachable.extend(totals.unreachable.iter().map(|host| short_digest(&self.header.salt, host)));
+
+        let called = totals.called.iter().map(|server| server.rsplit_once(':').map_or(&**server, |(host, _)| host));
+        self.header.called.extend(called.map(|host| short_digest(&self.header.salt, &host)));
+        self.header.local_ports.extend(&totals.local_ports);
+        self.header.unseen.extend(totals.unseen.iter().cloned());
 
         exchanges.sort_by(|one, other| one.start.total_cmp(&other.start));
         fill_unanswered(&mut exchanges, places, self.replies.len());
@@ -301,6 +329,9 @@ impl ReplyCollector {
                 reply.body = masked;
             }
         }
+        for reply in &mut self.tool_replies {
+            reply.mask(&self.secrets);
+        }
         self.steps.add_run(&mut self.replies, requests);
         for reply in &mut self.replies {
             reply.place.names.retain(|name| self.secrets.blanked(name).is_none());
@@ -316,6 +347,9 @@ impl ReplyCollector {
     pub fn write(&self, out: &mut dyn Write) -> IoResult<()> {
         writeln!(out, "{}", serde_json::to_string(&self.header)?)?;
         for reply in &self.replies {
+            writeln!(out, "{}", serde_json::to_string(reply)?)?;
+        }
+        for reply in &self.tool_replies {
             writeln!(out, "{}", serde_json::to_string(reply)?)?;
         }
         Ok(())

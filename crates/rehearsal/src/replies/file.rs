@@ -14,6 +14,7 @@ use super::pace::Pace;
 use super::prompt_cache::RecordedCache;
 use super::size::InputSize;
 use super::steps::recorded::{Step, StepPlace};
+use super::tools::{ToolReply, Tools};
 use crate::recorder::{LimitKind, starts_recording};
 
 /// The version of the format.
@@ -25,6 +26,8 @@ const MAX_HEADER_BYTES: u64 = 1 << 26;
 /// No call takes longer than a day.
 const MAX_SECONDS: f64 = 86_400.0;
 
+/// The line of a tool's reply starts with this.
+const TOOL_LINE: &[u8] = b"{\"tool\":";
 /// Git writes these at the start of a line.
 const CONFLICT_MARKER: &[u8] = b"<<<<<<< ";
 const LFS_POINTER: &[u8] = b"version https://git-lfs.github.com/";
@@ -52,6 +55,17 @@ pub(super) struct Header {
     /// Short hashes of the hosts that the recorded program could not reach.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) unreachable: BTreeSet<u16>,
+    /// Short hashes of the hosts, other than those of models, to which it has sent requests.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) called: BTreeSet<u16>,
+    /// The ports of its machine to which its model calls went.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) local_ports: BTreeSet<u32>,
+    /// The clients whose model calls are missing.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) unseen: BTreeSet<String>,
+    #[serde(default, skip_serializing_if = "Tools::is_empty")]
+    pub(super) tools: Tools,
     /// The small numbers among the arguments of the recorded command. One of them may be its size.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) numbers: Vec<u32>,
@@ -165,6 +179,7 @@ pub struct ReplyFile {
     pub(super) header: Header,
     pub(super) replies: Vec<Reply>,
     pub(super) matching: Matching,
+    pub(super) tool_replies: Vec<ToolReply>,
 }
 
 /// What is known of each reply in order to choose one.
@@ -205,6 +220,7 @@ impl ReplyFile {
             if header.version == 1 { Matching::Phrases(Vec::new()) } else { Matching::Steps(Vec::new()) };
 
         let mut replies = Vec::new();
+        let mut tool_replies = Vec::new();
         for number in 2.. {
             line.clear();
             let start = position;
@@ -212,7 +228,9 @@ impl ReplyFile {
             if line.is_empty() {
                 break;
             }
-            if !line.trim_ascii().is_empty() {
+            if line.starts_with(TOOL_LINE) {
+                tool_replies.push(read_tool_reply(number, &line, start..position)?);
+            } else if !line.trim_ascii().is_empty() {
                 let reply = read_reply(number, &line)?;
                 let checked = reply.check().and_then(|()| matching.add(&header, &reply, &line));
                 checked.map_err(|reason| ReplyFileError::Damaged { line: number, reason: reason.to_owned() })?;
@@ -230,7 +248,11 @@ impl ReplyFile {
         if replies.len() != expected {
             return Err(ReplyFileError::Incomplete { found: replies.len(), expected });
         }
-        Ok(ReplyFile { header, replies, matching })
+        if tool_replies.len() != header.tools.replies {
+            let expected = expected.saturating_add(header.tools.replies);
+            return Err(ReplyFileError::Incomplete { found: replies.len() + tool_replies.len(), expected });
+        }
+        Ok(ReplyFile { header, replies, matching, tool_replies })
     }
 
     /// Returns true for format 1, from whose hashes a prompt can be read back.
@@ -290,6 +312,30 @@ impl ReplyFile {
         self.header.unreachable.contains(&short_digest(self.salt(), &host))
     }
 
+    /// Returns true if the recorded program has reached a server that cannot be reached now, or may have. The port of a
+    /// local server can differ from run to run, so that one counts unless the recording has failed on it too.
+    pub(crate) fn has_lost(&self, server: &str) -> bool {
+        let was_called = self.header.called.contains(&short_digest(self.salt(), &server));
+        let is_local = server.starts_with("localhost:") && self.version() >= 3;
+        (was_called || is_local) && !self.was_unreachable(server)
+    }
+
+    pub(crate) fn version(&self) -> u64 {
+        self.header.version
+    }
+
+    pub(crate) fn local_ports(&self) -> &BTreeSet<u32> {
+        &self.header.local_ports
+    }
+
+    pub(crate) fn unseen_clients(&self) -> &BTreeSet<String> {
+        &self.header.unseen
+    }
+
+    pub(crate) fn tools(&self) -> &Tools {
+        &self.header.tools
+    }
+
     /// Returns true if this variable held a provider's key during the recording.
     pub fn had_variable(&self, name: &str) -> bool {
         self.header.variables.contains(name)
@@ -339,6 +385,17 @@ fn read_reply(number: usize, line: &[u8]) -> Result<Reply, ReplyFileError> {
             damaged(number, &error)
         }
     })
+}
+
+fn read_tool_reply(number: usize, line: &[u8], bytes: Range<u64>) -> Result<ToolReply, ReplyFileError> {
+    let reply: ToolReply = serde_json::from_slice(line).map_err(|error| damaged(number, &error))?;
+    if !(0.0..=MAX_SECONDS).contains(&reply.duration_s) || !(200..600).contains(&reply.status) {
+        return Err(ReplyFileError::Damaged {
+            line: number,
+            reason: "the time or the status is impossible".to_owned(),
+        });
+    }
+    Ok(ToolReply { body: String::new(), line: bytes, ..reply })
 }
 
 fn damaged(line: usize, error: &serde_json::Error) -> ReplyFileError {

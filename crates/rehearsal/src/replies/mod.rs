@@ -15,6 +15,7 @@
 //! | fit a reply to its call: tokens, ids, history and the times of events | `playback`, `size`, `tokens`, `ids`, `chains`, `pace` |
 //! | decide on the answer to a call | `provider` |
 //! | note what the program has asked for | `conduct` |
+//! | keep and choose the replies of tools | `tools` |
 
 mod body;
 mod cache_habits;
@@ -49,6 +50,7 @@ mod steps;
 #[cfg(test)]
 mod tests;
 mod tokens;
+mod tools;
 mod unanswered;
 
 pub(crate) use self::conduct::Conduct;
@@ -61,3 +63,5 @@ pub use self::pace::Piece;
 pub use self::playback::{Fit, Playback};
 pub use self::provider::{Decision, Provider, RunConditions};
 pub use self::request::Request;
+pub use self::tools::ToolExchange;
+pub(crate) use self::tools::{ToolChooser, ToolRequest, estimated_count};

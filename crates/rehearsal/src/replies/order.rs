@@ -22,6 +22,11 @@ pub struct RequestOrder {
 }
 
 impl RequestOrder {
+    /// The requests to tools go first, by their hashes.
+    pub(crate) fn for_tool(exact: u64) -> RequestOrder {
+        RequestOrder { is_new: false, text: Vec::new(), model: String::new(), exact }
+    }
+
     pub(crate) fn new(request: &Request, is_recorded: bool) -> RequestOrder {
         RequestOrder {
             is_new: !is_recorded,

@@ -119,6 +119,11 @@ impl Job<'_> {
             conduct: Conduct::default(),
             recorded_span: None,
         };
+        let mut unseen = settings.replies.index.unseen_clients().clone();
+        if !unseen.is_empty() {
+            attempt.outcome = Outcome::Distrusted(Distrust::UnseenClients(unseen));
+            return Ok(attempt);
+        }
         let mut sandbox = self.sandbox()?;
         if self.is_interrupted() {
             return Ok(attempt);
@@ -143,6 +148,8 @@ impl Job<'_> {
             for (host, &connections) in &calls.hooks.refused {
                 refusals.add(host, connections);
             }
+            refusals.unreachable.extend(calls.hooks.unreachable.iter().cloned());
+            unseen.extend(calls.hooks.unseen.iter().cloned());
             refused_writes.extend(calls.hooks.refused_writes.iter().cloned());
             attempt.outcome =
                 if is_program { self.judge(execution, calls, &mut attempt) } else { judge_preparation(execution) };
@@ -163,6 +170,11 @@ impl Job<'_> {
         let has_escaped = attempt.outcome.may_have_reached_provider();
         if !refusals.models.is_empty() && !has_escaped && !self.is_interrupted() {
             attempt.outcome = Outcome::Distrusted(Distrust::RefusedModel(refusals.models.clone()));
+        }
+        if !unseen.is_empty() && !has_escaped && !self.is_interrupted() {
+            attempt.outcome = Outcome::Distrusted(Distrust::UnseenClients(unseen));
+            // The run is not worth a second try on another clock.
+            attempt.findings.contact = None;
         }
         attempt.remarks.push(Remark::Refused { refusals, has_escaped });
         Ok(attempt)
@@ -198,6 +210,7 @@ impl Job<'_> {
         let stand_in = stand_in.map_err(LaunchError::cannot_listen)?;
 
         command.env("BROOKS_STAND_IN", stand_in.server.variable());
+        command.env("BROOKS_TOOLS", Vec::from_iter(replies.index.tools().hosts.iter().cloned()).join(","));
         environment::replace_keys(command, &replies.index);
         environment::guard_network(command, &self.shared.network, &sandbox.proxy);
         sandbox.copy.enter(command);

@@ -63,6 +63,10 @@ pub enum Distrust {
         paths: BTreeSet<PathBuf>,
         ending: Box<Distrust>,
     },
+    /// These servers answered during the recording, and cannot be reached now.
+    LostServers(BTreeSet<String>),
+    /// The program calls a model through these clients, which have no hook.
+    UnseenClients(BTreeSet<String>),
     /// The hooks could not write all calls, so the run would look faster and cheaper than it was.
     LostCalls,
     /// These calls were answered by something other than the stand-in.
@@ -97,7 +101,12 @@ impl Distrust {
     pub(super) fn of_refusals(refusals: &mut Refusals, file: &ReplyFile) -> Option<Distrust> {
         let tools = refusals.others.extract_if(.., |host, _| !is_telemetry(host) && !file.was_unreachable(host));
         let tools: BTreeMap<String, usize> = tools.collect();
-        (!tools.is_empty()).then_some(Distrust::RefusedTools(tools))
+        if !tools.is_empty() {
+            return Some(Distrust::RefusedTools(tools));
+        }
+        let lost = refusals.unreachable.iter().filter(|server| file.has_lost(server) && !is_telemetry(server));
+        let lost: BTreeSet<String> = lost.cloned().collect();
+        (!lost.is_empty()).then_some(Distrust::LostServers(lost))
     }
 
     /// Returns true if another run could cost money.
@@ -118,7 +127,7 @@ impl Distrust {
     }
 }
 
-fn is_telemetry(host: &str) -> bool {
+pub(super) fn is_telemetry(host: &str) -> bool {
     let mut subdomains = TELEMETRY_DOMAINS.iter().filter_map(|domain| host.strip_suffix(domain));
     subdomains.any(|subdomain| subdomain.is_empty() || subdomain.ends_with('.'))
 }

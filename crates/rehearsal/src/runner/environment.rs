@@ -4,10 +4,9 @@ use std::process::Command;
 
 use super::proxy::{NetworkPolicy, Proxy};
 use crate::engine::digest::mix_key;
-use crate::launch::KEY_VARIABLES;
+use crate::launch::{DUMMY_KEY, KEY_VARIABLES, NEW_IN_FORMAT_3};
 use crate::replies::ReplyFile;
 
-const DUMMY_KEY: &str = "brooks-rehearsal";
 /// These always get a dummy. Without them, a client of AWS would look for keys in the user's files.
 const AWS_KEYS: [&str; 2] = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"];
 const OPTIONAL_AWS_KEYS: [&str; 3] = ["AWS_SESSION_TOKEN", "AWS_SECURITY_TOKEN", "AWS_BEARER_TOKEN_BEDROCK"];
@@ -19,13 +18,16 @@ const GRPC_VARIABLES: [&str; 2] = ["grpc_proxy", "no_grpc_proxy"];
 
 pub(super) fn replace_keys(command: &mut Command, replies: &ReplyFile) {
     // A program may choose its provider by the keys that it finds.
-    for name in KEY_VARIABLES {
-        if replies.had_variable(name) {
+    for (position, name) in KEY_VARIABLES.into_iter().enumerate() {
+        let is_unknown = position >= NEW_IN_FORMAT_3 && replies.version() < 3;
+        if replies.had_variable(name) || (is_unknown && std::env::var_os(name).is_some()) {
             command.env(name, DUMMY_KEY);
         } else {
             command.env_remove(name);
         }
     }
+
+    command.envs(replies.tools().variables.iter().map(|name| (name, DUMMY_KEY)));
 
     let optional_keys = OPTIONAL_AWS_KEYS.into_iter().filter(|name| std::env::var_os(name).is_some());
     for name in AWS_KEYS.into_iter().chain(optional_keys) {
@@ -45,6 +47,7 @@ pub(super) fn guard_network(command: &mut Command, policy: &NetworkPolicy, proxy
     for name in GRPC_VARIABLES {
         command.env_remove(name);
     }
+    command.envs(proxy.gateway_variables());
     // Node ignores the variables without this.
     command.env("NODE_USE_ENV_PROXY", "1");
 

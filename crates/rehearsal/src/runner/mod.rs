@@ -34,6 +34,7 @@ pub use self::combination::{Combination, SIZE};
 pub use self::distrust::Distrust;
 pub use self::events::{Event, News, Outcome, Remark, Run};
 pub use self::finished_runs::FinishedRuns;
+pub use self::providers::{is_token_server, may_be_tool};
 pub use self::proxy::{Refusals, Routes, UnsupportedProxy};
 pub use self::schedule::Rehearsal;
 pub use self::settings::Settings;

@@ -54,6 +54,15 @@ const KNOWN_HOSTS: [&str; 43] = [
     "openrouter.ai",
     "router.huggingface.co",
 ];
+const TOKEN_SERVERS: [&str; 7] = [
+    "169.254.169.254",
+    "accounts.google.com",
+    "iamcredentials.googleapis.com",
+    "login.microsoftonline.com",
+    "metadata.google.internal",
+    "oauth2.googleapis.com",
+    "sts.googleapis.com",
+];
 /// With the name of a provider before them, these variables hold the address of its API.
 const ADDRESS_SUFFIXES: [&str; 4] = ["_BASE_URL", "_API_BASE", "_ENDPOINT", "_HOST"];
 
@@ -101,10 +110,8 @@ impl ProviderHosts {
     /// Includes the hosts in variables such as `OPENAI_BASE_URL`.
     pub(super) fn from_environment() -> ProviderHosts {
         let hosts = ProviderHosts(Mutex::new(KNOWN_HOSTS.map(str::to_owned).into()));
-        for provider in KEY_VARIABLES.iter().filter_map(|name| name.strip_suffix("_API_KEY")) {
-            for address in ADDRESS_SUFFIXES.iter().filter_map(|end| std::env::var(format!("{provider}{end}")).ok()) {
-                hosts.add(&address);
-            }
+        for (_, address) in std::env::vars_os().filter(|(name, _)| names_provider(&name.to_string_lossy())) {
+            hosts.add(&address.to_string_lossy());
         }
         hosts
     }
@@ -133,6 +140,22 @@ impl ProviderHosts {
     pub(super) fn variable(&self) -> String {
         self.patterns().iter().map(String::as_str).collect::<Vec<_>>().join(",")
     }
+}
+
+/// Returns true for a variable such as `OPENAI_BASE_URL`.
+pub(super) fn names_provider(variable: &str) -> bool {
+    let mut providers = ADDRESS_SUFFIXES.iter().filter_map(|end| variable.strip_suffix(end));
+    providers.any(|provider| KEY_VARIABLES.contains(&format!("{provider}_API_KEY").as_str()))
+}
+
+/// Returns true for a server from which the clients of Vertex or Azure fetch their credentials.
+pub fn is_token_server(host: &str) -> bool {
+    TOKEN_SERVERS.contains(&host)
+}
+
+/// Returns true if a host that a recorded program has called may be one of its tools. It may have a port.
+pub fn may_be_tool(host: &str) -> bool {
+    !is_token_server(host) && !super::distrust::is_telemetry(host) && !ProviderHosts::from_environment().contains(host)
 }
 
 /// Returns the host in lower case, without a final dot or the brackets of an IPv6 address.

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::sync::Arc;
 
 use super::providers::ProviderHosts;
-use super::proxy::{NetworkPolicy, Routes};
+use super::proxy::{Gateway, NetworkPolicy, Routes};
 use super::steering::Probes;
 use super::timekeeper::Timekeeper;
 use super::working_copy::CopyPlan;
@@ -47,7 +47,8 @@ impl Shared {
     pub(super) fn new(mut settings: Settings) -> Shared {
         let timekeeper = Timekeeper::new(settings.jumps, settings.routes.is_some());
         let providers = Arc::new(ProviderHosts::from_environment());
-        let network = Arc::new(NetworkPolicy { providers, routes: settings.routes.take() });
+        let gateways = Gateway::find_all(&settings.replies.index);
+        let network = Arc::new(NetworkPolicy { providers, routes: settings.routes.take(), gateways });
         Shared { settings, network, timekeeper, probes: Probes::default() }
     }
 

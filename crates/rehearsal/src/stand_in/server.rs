@@ -9,11 +9,15 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use serde_json::json;
 
 use super::local_server::{LocalServer, Session};
+use super::tools::ToolServer;
 use super::wire::{self, Response};
 use crate::calls::UsageReader;
 use crate::clock::Clock;
 use crate::recorder::{Frame, RehearsedSteps};
 use crate::replies::{Conduct, Decision, Fit, Mismatch, Playback, Provider, ReplyFile, Request, Run, RunConditions};
+
+/// The hooks put this in the place of the call path if a request is for a tool.
+const TOOL: &str = "tool";
 
 /// An open file of replies, from which each body is read when it is needed.
 pub struct Replies {
@@ -23,7 +27,7 @@ pub struct Replies {
 }
 
 impl Replies {
-    fn read(&self, bytes: &Range<u64>) -> IoResult<Vec<u8>> {
+    pub(super) fn read(&self, bytes: &Range<u64>) -> IoResult<Vec<u8>> {
         let mut line = vec![0; (bytes.end - bytes.start) as usize];
         let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
         file.seek(SeekFrom::Start(bytes.start))?;
@@ -36,6 +40,7 @@ impl Replies {
 #[derive(Clone)]
 pub enum Stop {
     NoReply(Mismatch),
+    NoToolReply { tool: String, method: String, path: String },
     UnreadableRequest,
     TooManyCalls { limit: usize },
     FileChanged,
@@ -49,6 +54,7 @@ pub struct StandIn {
 struct State {
     replies: Arc<Replies>,
     provider: Mutex<Provider>,
+    tools: ToolServer,
     /// Receives the address that each call was meant for.
     note_address: Box<dyn Fn(&str) + Send + Sync>,
     call_time: f64,
@@ -67,6 +73,7 @@ impl StandIn {
             replies: Arc::clone(replies),
             provider: Mutex::new(Provider::new(&replies.index, conditions).starting_at(clock.start_date())),
             call_time: conditions.call_time,
+            tools: ToolServer::default(),
             note_address: Box::new(note_address),
             clock,
             first_stop: OnceLock::new(),
@@ -131,6 +138,19 @@ impl State {
             // The hook has put the call path before the path, and then the original host if the call was meant for HTTPS.
             let (code, address) = address.split_once('@').unwrap_or_default();
             let (host, path) = address.split_at(address.find('/').unwrap_or(0));
+            if code == TOOL {
+                let query = &head.target[head.path().len()..];
+                let Some(body) = wire::read_body(&mut reader, &head) else { return };
+                let request = [host, &head.method, &format!("{path}{query}")];
+                let sent = match self.tools.answer((&self.replies, &self.clock), request, &body, arrived) {
+                    Ok(response) => stream.write_all(&response),
+                    Err(stop) => self.fail(stop, &mut stream),
+                };
+                if sent.is_err() || head.is_last() {
+                    return;
+                }
+                continue;
+            }
             (self.note_address)(&format!("https://{host}"));
 
             let Some(body) = wire::read_body(&mut reader, &head) else { return };

@@ -8,6 +8,7 @@ mod reply_files;
 pub(super) mod sizes;
 mod steps;
 pub(super) mod summary;
+mod tools;
 
 use std::ffi::OsString;
 use std::io::{Error, ErrorKind};
@@ -17,13 +18,13 @@ use self::launching::CATALOGUE;
 use self::output::{CALLS, OutputFile, shown};
 use self::reply_files::ReplyFiles;
 use self::sizes::Sizes;
+use self::tools::ToolCounts;
 use crate::cli::exit_code;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::launch::child::{self, Launcher};
 use crate::launch::command::{RunClock, command_at, program_digest};
-use crate::launch::{HookFolder, LaunchError, ReplyReceiver};
+use crate::launch::{HookFolder, LaunchError, Received, ReplyReceiver};
 use crate::recorder::{RecordedProgram, RecordedTotals, StepNames};
-use crate::replies::Exchange;
 
 /// The exit codes with which a shell reports a command that it cannot run, or cannot find.
 const CANNOT_RUN: u8 = 126;
@@ -41,6 +42,9 @@ pub(in crate::cli) struct RecordCommand {
     /// Also keep the model's replies in this file, as text, for `brooks rehearse`
     #[arg(long, value_name = "FILE")]
     replies: Option<PathBuf>,
+    /// Also keep the replies of this host, such as a search service; repeatable
+    #[arg(long = "tool", value_name = "HOST", requires = "replies", value_parser = tools::parse_host)]
+    tools: Vec<String>,
     /// The command that starts the program, with its arguments
     #[arg(required = true, trailing_var_arg = true, value_name = "COMMAND")]
     words: Vec<OsString>,
@@ -90,6 +94,7 @@ fn run_and_save(console: &Console, args: &RecordCommand, program_code: &mut i32)
         step_names: StepNames::default(),
         file,
         replies,
+        tool_counts: ToolCounts::new(&args.tools),
         program_code,
     };
     let result = match args.sizes.as_ref().map(|sizes| sizes.0.as_slice()) {
@@ -126,6 +131,7 @@ struct Recording<'a> {
     step_names: StepNames,
     file: OutputFile,
     replies: Option<ReplyFiles>,
+    tool_counts: ToolCounts,
     /// The exit code of the latest run.
     program_code: &'a mut i32,
 }
@@ -212,7 +218,7 @@ impl Recording<'_> {
         let receiver = self
             .replies
             .as_ref()
-            .map(|replies| ReplyReceiver::start(replies.salt(), CATALOGUE.read_usage, &mut command));
+            .map(|replies| ReplyReceiver::start(replies.salt(), &self.args.tools, CATALOGUE.read_usage, &mut command));
         let receiver = receiver.transpose()?;
 
         let clock = RunClock::start();
@@ -249,7 +255,7 @@ impl Recording<'_> {
         {
             self.console.note(&format!("{} could not be moved aside: {error}", shown(&self.file.path)));
         }
-        for note in summary::notes_on_hooks(&calls.hooks) {
+        for note in summary::notes_on_hooks(&calls.hooks).into_iter().chain(summary::note_on_unseen(&calls.hooks)) {
             self.console.tell(note);
         }
         let saved_replies = self.save_replies(label.size, Some(&calls), exchanges, is_cut);
@@ -260,13 +266,14 @@ impl Recording<'_> {
         &mut self,
         size: Option<u32>,
         calls: Option<&RecordedProgram>,
-        exchanges: Vec<Exchange>,
+        exchanges: Received,
         is_cut: bool,
     ) -> CommandResult {
         let Some(replies) = &mut self.replies else { return Ok(()) };
         let totals = calls.map_or_default(RecordedProgram::totals);
         let places = calls.map_or_default(RecordedProgram::places);
-        let received = exchanges.iter().filter(|exchange| exchange.is_success()).count();
+        self.tool_counts.add(&exchanges.tools);
+        let received = exchanges.calls.iter().filter(|exchange| exchange.is_success()).count();
         let missing = (totals.calls - totals.failed).saturating_sub(received);
         if missing > 0 {
             self.console.tell(summary::note_on_missing_replies(missing));
@@ -288,12 +295,14 @@ impl Recording<'_> {
         drop(self.runs);
         let run_count = totals.len();
         let has_answers = totals.iter().any(|run| run.failed < run.calls);
+        let has_all_calls = totals.iter().all(|run| run.unseen.is_empty());
         if is_complete {
-            summary::print(self.console, &self.args.output, totals);
+            summary::print(self.console, &self.args.output, totals.clone());
+            self.tool_counts.print(self.console, &totals);
         }
         summary::print_earlier_files(self.console, &self.file);
-        let result = self.replies.map_or(Ok(()), |replies| replies.finish(self.console));
-        if is_complete && has_answers {
+        let result = self.replies.map_or(Ok(()), |replies| replies.finish(self.console, has_all_calls));
+        if is_complete && has_answers && has_all_calls {
             summary::print_sweep_hint(self.console, &self.args.output, run_count);
         }
         result

@@ -7,8 +7,8 @@ use super::output::{self, OutputFile, REPLIES};
 use super::summary;
 use crate::cli::secrets;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
-use crate::launch::KEY_VARIABLES;
 use crate::launch::command::small_numbers;
+use crate::launch::{KEY_VARIABLES, Received};
 use crate::recorder::{CallPlace, RecordedTotals};
 use crate::replies::{Exchange, ReplyCollector};
 use crate::stand_in::local_server::random_name;
@@ -44,9 +44,10 @@ impl SavedReplies {
         size: Option<u32>,
         totals: &RecordedTotals,
         places: &[CallPlace],
-        exchanges: Vec<Exchange>,
+        exchanges: Received,
     ) -> CommandResult {
-        self.collector.add_run(size, totals, places, exchanges);
+        self.collector.add_tools(exchanges.tools);
+        self.collector.add_run(size, totals, places, exchanges.calls);
         self.file.save(&|out| self.collector.write(out))?;
         self.count = self.collector.reply_count();
         Ok(())
@@ -74,13 +75,13 @@ impl ReplyFiles {
         size: Option<u32>,
         totals: &RecordedTotals,
         places: &[CallPlace],
-        exchanges: Vec<Exchange>,
+        exchanges: Received,
         is_cut: bool,
     ) -> CommandResult {
-        if exchanges.is_empty() {
+        if exchanges.calls.is_empty() {
             return Ok(());
         }
-        if !is_cut && !totals.has_mostly_failed && exchanges.iter().any(Exchange::is_success) {
+        if !is_cut && !totals.has_mostly_failed && exchanges.calls.iter().any(Exchange::is_success) {
             return self.good.add_run(size, totals, places, exchanges);
         }
 
@@ -93,7 +94,7 @@ impl ReplyFiles {
     }
 
     /// Says where the replies are. Fails if there were none.
-    pub(super) fn finish(&self, console: &Console) -> CommandResult {
+    pub(super) fn finish(&self, console: &Console, can_rehearse: bool) -> CommandResult {
         if self.good.collector.reply_count() == 0 && self.bad.is_empty() {
             return Err(Failure::Usage(format!("no reply could be kept. {}", output::what_is_kept(&self.path, 0))));
         }
@@ -104,7 +105,7 @@ impl ReplyFiles {
                 continue;
             }
             if replies.file.path == self.path {
-                summary::print_kept_replies(console, &self.path, replies.count);
+                summary::print_kept_replies(console, &self.path, replies.count, can_rehearse);
             } else {
                 summary::print_replies_beside(console, &replies.file.path, replies.count, &self.path);
             }

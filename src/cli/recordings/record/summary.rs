@@ -35,7 +35,7 @@ pub(super) fn cause_of_no_calls(hooks: &HookReport) -> &'static str {
         "The recorder was loaded, but did not work properly."
     } else if !hooks.is_loaded {
         NOT_LOADED
-    } else if !hooks.unrecorded.is_empty() || hooks.skipped > 0 {
+    } else if !hooks.unrecorded.is_empty() || !hooks.unseen.is_empty() || hooks.skipped > 0 {
         "The recorder was loaded, but saw only requests that it cannot record."
     } else {
         NO_CALLS
@@ -64,6 +64,16 @@ pub(in crate::cli) fn notes_on_hooks(hooks: &HookReport) -> Vec<Note> {
             .push(Note::new("recorder", format!("left out {} to an unknown model", counted(hooks.skipped, "request"))));
     }
     notes
+}
+
+pub(super) fn note_on_unseen(hooks: &HookReport) -> Option<Note> {
+    let clients: Vec<String> = hooks.unseen.iter().map(|client| one_line(client).into_owned()).collect();
+    let text = format!(
+        "the program used {}, whose model calls brooks cannot see. The recording lacks them, so it gives no advice, no \
+         baseline and no rehearsal",
+        listed(&clients)
+    );
+    (!clients.is_empty()).then(|| Note::warning("recorder", text))
 }
 
 fn loss_warning(cause: LossCause) -> Note {
@@ -123,13 +133,16 @@ pub(super) fn print_replies_beside(console: &Console, path: &Path, count: usize,
     ));
 }
 
-pub(super) fn print_kept_replies(console: &Console, path: &Path, count: usize) {
+pub(super) fn print_kept_replies(console: &Console, path: &Path, count: usize, can_rehearse: bool) {
     console.status(&format!(
         "Kept {} in {}. Read the file before you commit it: known keys are masked, but the replies may quote your \
          prompts.",
         counted_replies(count),
         shown(path)
     ));
+    if !can_rehearse {
+        return;
+    }
     console.status(&format!(
         "To run other sizes offline, put {{n}} for the size in your command: brooks rehearse {} -n 2,4,8 -- COMMAND",
         shell_os_word(path.as_os_str())

@@ -12,7 +12,7 @@ use crate::clock::Place;
 use crate::problem::{first_few, one_line, plural};
 use crate::replies::ReplyFile;
 use crate::report::render::number;
-use crate::runner::{Combination, Distrust};
+use crate::runner::{Combination, Distrust, is_token_server};
 use crate::stand_in::Stop;
 
 const MAX_NAMED_HOSTS: usize = 3;
@@ -57,10 +57,20 @@ pub(super) fn reason(distrust: &Distrust, run: &Combination, file: &ReplyFile) -
             first_hosts(hosts.iter())
         ),
         Distrust::RefusedTools(hosts) => format!(
-            "brooks refused {} to {}, so the program may have skipped work. If its tools need the network, add \
-                 --allow-network.",
+            "brooks refused {} to {}, so the program may have skipped work. {}",
             plural(hosts.values().sum::<usize>(), "connection"),
-            first_hosts(hosts.keys())
+            first_hosts(hosts.keys()),
+            remedy_for_refusals(hosts) + "."
+        ),
+        Distrust::LostServers(servers) => format!(
+            "the program could not reach {}, unlike in the recording, so it may have skipped work. Start that server, \
+             or record its replies too with record --tool HOST.",
+            first_hosts(servers.iter())
+        ),
+        Distrust::UnseenClients(clients) => format!(
+            "the program calls a model through {}, which brooks can neither record nor answer. Make those calls with \
+             a client in Python or Node, and record the program again.",
+            first_hosts(clients.iter())
         ),
         Distrust::NotRedirected(calls) => format!(
             "{} of the program could not be redirected, and got a reply from elsewhere. {STOPPED}",
@@ -87,6 +97,17 @@ pub(super) fn describe_writes(paths: &BTreeSet<PathBuf>) -> String {
     )
 }
 
+/// Returns a sentence without its full stop.
+pub(super) fn remedy_for_refusals(hosts: &BTreeMap<String, usize>) -> String {
+    match hosts.keys().find(|host| is_token_server(host)) {
+        Some(host) => format!(
+            "{host} issues the tokens of Vertex or Azure. Give your client a fixed token or an API key during the \
+             rehearsal, or add --allow-network"
+        ),
+        None => "If its tools need the network, record them with record --tool HOST, or add --allow-network".to_owned(),
+    }
+}
+
 fn describe_stop(stop: &Stop, size: u32, file: &ReplyFile) -> String {
     match stop {
         Stop::NoReply(mismatch) => no_reply::describe(mismatch, size, file),
@@ -96,6 +117,12 @@ fn describe_stop(stop: &Stop, size: u32, file: &ReplyFile) -> String {
         Stop::TooManyCalls { limit } => format!(
             "the program was stopped after {limit} calls, 100 times as many as were recorded. It may be waiting for a \
              reply that the recording lacks. Record it with --replies at a size closer to this one."
+        ),
+        Stop::NoToolReply { tool, method, path } => format!(
+            "there is no reply for {} {} at {}, because no such request was recorded. Record this size with --tool.",
+            one_line(method),
+            one_line(path),
+            one_line(tool)
         ),
         Stop::FileChanged => "the file of replies changed during the rehearsal.".to_owned(),
     }

@@ -1,6 +1,6 @@
 //! Words the remarks on a run that may still have a result.
 
-use super::distrust::{describe_writes, first_hosts};
+use super::distrust::{describe_writes, first_hosts, remedy_for_refusals};
 use crate::cli::recordings::record::summary;
 use crate::problem::{Note, one_line, plural};
 use crate::recorder::{CallFacts, Difference};
@@ -30,16 +30,17 @@ pub(super) fn notes(run: &Combination, remark: &Remark) -> Vec<Note> {
 
 /// Advises `--allow-network` only for the hosts of tools. If calls have escaped the hook, any host may be the model's.
 fn note_on_refusals(run: &Combination, refusals: &Refusals, has_escaped: bool) -> Option<Note> {
-    let Refusals { models, others } = refusals;
+    let Refusals { models, others, .. } = refusals;
     let text = if has_escaped && !(models.is_empty() && others.is_empty()) {
         format!("at {run}, refused connections to {}", first_hosts(models.iter().chain(others.keys())))
     } else if others.is_empty() {
         return None;
     } else {
         format!(
-            "at {run}, refused {} to {}. If the program's tools need the network, add --allow-network",
+            "at {run}, refused {} to {}. {}",
             plural(others.values().sum::<usize>(), "connection"),
-            first_hosts(others.keys())
+            first_hosts(others.keys()),
+            remedy_for_refusals(others)
         )
     };
     Some(Note::warning("rehearsal", text))

@@ -10,6 +10,7 @@ import _thread
 import os
 import sys
 
+from . import unseen
 from .events import FOLDER, report
 
 # Importing `typing` would slow down the start of every process.
@@ -32,6 +33,7 @@ PATCHES = {
     "httpcore2": ("clients", "patch_httpcore"),
     "httpx": ("clients", "patch_httpx"),
     "httpx2": ("clients", "patch_httpx"),
+    "litellm.rust_bridge.runtime": ("unseen", "patch_litellm"),
     "lm15.transports": ("clients", "patch_lm15"),
     "multiprocessing.pool": ("jobs", "patch_process_pool"),
     "multiprocessing.queues": ("jobs", "patch_process_queues"),
@@ -148,6 +150,7 @@ def start_virtual_clock() -> None:
 
 
 def install() -> None:
+    sys.addaudithook(unseen.audit)
     if os.environ.get("BROOKS_REFUSED_HOSTS"):
         from . import guard
 

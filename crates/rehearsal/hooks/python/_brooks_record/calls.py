@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import atexit
+import binascii
 import contextvars
 import json
 import os
@@ -10,7 +11,7 @@ import re
 import threading
 from typing import Any, Callable, TypeVar
 
-from . import IS_REHEARSAL, call_paths, content, endpoints, jobs, replies, steps, stopwatch
+from . import IS_REHEARSAL, call_paths, content, endpoints, jobs, replies, steps, stopwatch, tools
 from .events import append, keep_spare_descriptor, report
 
 T = TypeVar("T")
@@ -57,6 +58,10 @@ class Call:
         self.host = host
         self.port = port
         self.path = path
+        self.method = "POST"
+        # The tool whose reply this is, unless the request turns out to be a model call.
+        self.tool: str | None = None
+        self.location = ""
         self.process = os.getpid()
         self.thread = threading.get_ident()
         self.job = jobs.current()
@@ -116,7 +121,8 @@ class Call:
         self.note_arrival(0)
 
         pairs = [(name.lower(), value) for name, value in headers.items()]
-        if status == SEE_OTHER and "location" in dict(pairs):
+        self.location = replies.as_text(dict(pairs).get("location", ""))
+        if self.awaits_result() and self.location:
             awaiting_result[endpoints.split_url(dict(pairs)["location"])[1]] = self
         self.content_type = dict(pairs).get("content-type", "")
         self.rehearsed = dict(pairs).get("x-brooks-rehearsed") if IS_REHEARSAL else None
@@ -127,6 +133,9 @@ class Call:
             name: value for name, value in pairs if LIMIT_HEADER.fullmatch(name) and LIMIT_VALUE.fullmatch(value)
         }
         self.retry_headers = {name: replies.as_text(value) for name, value in pairs if name in RETRY_HEADERS}
+
+    def awaits_result(self) -> bool:
+        return self.status == SEE_OTHER and self.tool is None
 
     def receive(self, chunk: bytes) -> None:
         if chunk:
@@ -147,7 +156,7 @@ class Call:
 
     def finish(self, error: BaseException | None = None) -> None:
         """Writes the event of the call. Only the first of several attempts to finish it counts."""
-        if error is None and self.status == SEE_OTHER:
+        if error is None and self.awaits_result():
             return
         try:
             open_calls.remove(self)
@@ -173,8 +182,10 @@ class Call:
         reply_body = safely(self.decode, b"".join(self.chunks)) or b""
         reply = content.Reply(reply_body)
 
-        model = self.model_to_record(request, reply)
+        model = self.model_to_record(request, reply) if endpoints.is_model_call(self.method, self.path) else None
         if model is None:
+            if self.tool is not None and self.status is not None:
+                self.send_for_tool(reply_body)
             return
 
         if reply.is_complete:
@@ -219,6 +230,20 @@ class Call:
             exchange.update(reply_headers={**self.limits, **self.retry_headers})
             replies.send(exchange, self.headers, self.request, reply_body)
 
+    def send_for_tool(self, reply_body: bytes) -> None:
+        headers = {"content-type": replies.as_text(self.content_type), "location": self.location}
+        exchange = {
+            "tool": self.tool,
+            "method": self.method,
+            "address": replies.as_text(self.address),
+            "start": self.start,
+            "duration_s": self.clock_at_last_chunk - self.clock_at_start,
+            "status": self.status,
+            "reply_headers": {name: value for name, value in headers.items() if value},
+            "reply_base64": binascii.b2a_base64(reply_body, newline=False).decode(),
+        }
+        replies.send(exchange, self.headers, self.request, b"")
+
     def model_to_record(self, request: dict[str, Any], reply: content.Reply) -> str | None:
         """Returns the model of the request, or None if the request gets no row."""
         # A body that is streamed or compressed is unknown, and then only the path and the reply are evidence.
@@ -257,20 +282,27 @@ class Call:
 
 
 def begin(method: str, url: object, host: str = "", port: int | None = None) -> Call | None:
-    """Returns a new call if the request goes to a model. `host` and `port` are needed if the URL is only a path."""
+    """Returns a new call if the request goes to a model or a tool. `host` and `port` serve a URL that is a path."""
     host_in_url, path = endpoints.split_url(url)
     if method.upper() == "GET" and path in awaiting_result:
         return awaiting_result.pop(path).resume()
-    if not endpoints.is_model_call(method, path):
+    if host_in_url:
+        host, port = host_in_url, endpoints.port_in_url(url)
+    tool = tools.tool_of(host, port, path) if replies.IS_WANTED else None
+    if tool is None and not endpoints.is_model_call(method, path):
         api = endpoints.unrecorded_api(method, path)
         if api is not None:
             report("unrecorded", api)
+        elif replies.IS_WANTED:
+            tools.note_other_server(host, port)
         return None
 
     outer = current.get()
     if outer is not None and outer in open_calls and outer.path == path:
         return None
-    call = Call(host_in_url, endpoints.port_in_url(url), path) if host_in_url else Call(host, port, path)
+    call = Call(host, port, path)
+    call.method = method
+    call.tool = tool
     call.address = str(url)
     return call
 
@@ -286,6 +318,8 @@ def begin_attempt(url: object) -> Call | None:
         # The transport may drop a refusal without closing it.
         earlier.finish()
     outer.last_attempt = outer if earlier is None else Call(outer.host, outer.port, outer.path)
+    outer.last_attempt.method = outer.method
+    outer.last_attempt.tool = outer.tool
     outer.last_attempt.address = str(url)
     return outer.last_attempt
 

@@ -202,7 +202,8 @@ def patch_aiohttp(aiohttp: Any) -> None:
         reader = response.content
         call.answer(response.status, response.headers)
         # Only now have the session's own headers and parameters been added.
-        sent = getattr(response, "request_info", None)
+        first = (getattr(response, "history", None) or [response])[0]
+        sent = getattr(first, "request_info", None)
         if sent is not None:
             call.address = str(sent.url)
             call.add_headers(sent.headers)

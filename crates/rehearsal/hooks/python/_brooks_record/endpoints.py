@@ -25,8 +25,8 @@ OTHER_ENDPOINT = re.compile(r"(/responses/compact|/v1/(decisions|images/\w+|audi
 # These paths accept a GET only to open a WebSocket.
 WEBSOCKET_ENDPOINT = re.compile(r"(/(v1|openai)/(realtime|responses)|BidiGenerate\w+)/?$")
 
-URL = re.compile(r"(?:\w+://(?:[^/@]*@)?(?P<host>\[[^]]*\]|[^/:]*)[^/]*)?(?P<path>[^?#]*)")
-PORT_IN_URL = re.compile(r"\w+://[^/]*:([0-9]{1,5})/")
+URL = re.compile(r"(?:\w+://(?:[^/@]*@)?(?P<host>\[[^]]*\]|[^/:?#]*)[^/?#]*)?(?P<path>[^?#]*)")
+PORT_IN_URL = re.compile(r"\w+://[^/?#]*:([0-9]{1,5})(?:[/?#]|$)")
 
 
 def split_url(url: object) -> tuple[str, str]:

@@ -18,7 +18,7 @@ from typing import Any
 
 from .clients import aiohttp_body, aiohttp_url, httpx_body
 from .stand_in import HOST, ORIGIN, PORT, is_moved, moved_path
-from .wire import pooled_request
+from .wire import pooled_request, server_of
 
 # httpcore opens one connection for HTTP/2, and sends this many requests through it at once.
 HTTP2_STREAMS = 100
@@ -188,7 +188,8 @@ def redirect_urllib3(pools: Any) -> None:
 
     @functools.wraps(send)
     def wrapper(pool: Any, method: str, url: str, *args: Any, **options: Any) -> Any:
-        path = moved_path(method, url, args[0] if args else options.get("body"), f"{pool.scheme}://{pool.host}")
+        server = f"{pool.scheme}://{pool.host}:{pool.port}"
+        path = moved_path(method, url, args[0] if args else options.get("body"), server)
         if path is None:
             return send(pool, method, url, *args, **options)
         return send(twin_of(pool), method, path, *args, **options)
@@ -214,7 +215,7 @@ def redirect_http_client(client: Any) -> None:
     @functools.wraps(putrequest)
     def wrapper(connection: Any, method: str, url: str, *args: Any, **options: Any) -> Any:
         scheme = "https" if connection.default_port == client.HTTPS_PORT else "http"
-        server = f"{scheme}://{connection._tunnel_host or connection.host}"
+        server = "{}://{}:{}".format(scheme, *server_of(connection))
         path = moved_path(method, url, pooled_request.get()[2], server)
         changes_server = (path is not None) != (connection in moved_connections)
         if changes_server and connection.sock is not None:

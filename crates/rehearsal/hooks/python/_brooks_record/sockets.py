@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 def patch_socket(socket: Any) -> None:
     watch_servers(socket)
-    if os.environ.get("BROOKS_REPLIES"):
+    if os.environ.get("BROOKS_REPLIES") or os.environ.get("BROOKS_STAND_IN"):
         watch_failures(socket)
 
 
@@ -33,15 +33,29 @@ def watch_servers(socket: Any) -> None:
 
 
 def watch_failures(socket: Any) -> None:
-    """A rehearsal may refuse these hosts without changing what the program does."""
+    """A rehearsal compares these servers with those that the recorded program could not reach."""
     look_up = socket.getaddrinfo
     connect = socket.socket.connect
+    get_option = socket.socket.getsockopt
     hosts_by_address: dict[object, object] = {}
+    # The address to which each descriptor is connecting in the background.
+    pending: dict[int, Any] = {}
+    local_results: set[tuple[int, bool]] = set()
 
     def report_failure(host: object) -> None:
         name = host_name(host)
         if not is_local(name):
             report("unreachable", name)
+
+    def report_result(address: Any, is_open: bool) -> None:
+        if not isinstance(address, tuple) or not isinstance(address[-1], int):
+            return
+        if not is_local(host_name(address[0])):
+            if not is_open:
+                report_failure(hosts_by_address.get(address[0], address[0]))
+        elif (address[1], is_open) not in local_results:
+            local_results.add((address[1], is_open))
+            append(f'{{"{"open" if is_open else "closed"}_port":{address[1]}}}')
 
     @functools.wraps(look_up)
     def look_up_wrapper(host: object, *args: Any, **options: Any) -> Any:
@@ -57,10 +71,21 @@ def watch_failures(socket: Any) -> None:
     def connect_wrapper(client: Any, address: Any) -> None:
         try:
             connect(client, address)
-        except OSError as error:
-            if isinstance(address, tuple) and not isinstance(error, BlockingIOError):
-                report_failure(hosts_by_address.get(address[0], address[0]))
+        except BlockingIOError:
+            pending[client.fileno()] = address
             raise
+        except OSError:
+            report_result(address, is_open=False)
+            raise
+        report_result(address, is_open=True)
+
+    @functools.wraps(get_option)
+    def option_wrapper(client: Any, *args: Any) -> Any:
+        value = get_option(client, *args)
+        if args == (socket.SOL_SOCKET, socket.SO_ERROR):
+            report_result(pending.pop(client.fileno(), None), is_open=value == 0)
+        return value
 
     socket.getaddrinfo = look_up_wrapper
     socket.socket.connect = connect_wrapper
+    socket.socket.getsockopt = option_wrapper

@@ -108,6 +108,13 @@ def as_bytes(body: object) -> bytes:
     return body if isinstance(body, bytes) else b""
 
 
+def server_of(connection: Any) -> tuple[str, int]:
+    """Returns the host and the port, even if the connection goes through a proxy."""
+    if connection._tunnel_host:
+        return connection._tunnel_host, connection._tunnel_port
+    return connection.host, connection.port
+
+
 def patch_http_client(client: Any) -> None:
     """Covers requests, urllib3 and urllib, which all send through http.client."""
     send = client.HTTPConnection.send
@@ -117,7 +124,7 @@ def patch_http_client(client: Any) -> None:
 
     def begin_request(connection: Any, method: str = "", url: str = "", *_: Any) -> None:
         sending.pop(connection, None)
-        call = begin(method, url, connection.host, connection.port)
+        call = begin(method, url, *server_of(connection))
         if call is not None:
             sending[connection] = (call, [])
             expect_body(connection, pooled_request.get()[2])

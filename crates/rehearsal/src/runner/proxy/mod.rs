@@ -2,6 +2,7 @@
 //!
 //! It refuses every request, or under `--allow-network` only those to a model.
 
+mod gateway;
 mod route;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,6 +12,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use http::Uri;
 
+pub(super) use self::gateway::Gateway;
 pub use self::route::{Routes, UnsupportedProxy};
 use self::route::{Server, basic_credentials};
 use super::providers::{self, ProviderHosts};
@@ -35,6 +37,7 @@ pub(super) struct NetworkPolicy {
     pub(super) providers: Arc<ProviderHosts>,
     /// How to reach all other hosts. Without it, they are refused too.
     pub(super) routes: Option<Routes>,
+    pub(super) gateways: Vec<Gateway>,
 }
 
 /// The connections that were refused.
@@ -44,6 +47,8 @@ pub struct Refusals {
     pub models: BTreeSet<String>,
     /// The number of connections to each other host.
     pub others: BTreeMap<String, usize>,
+    /// The servers that were allowed, but could not be reached.
+    pub unreachable: BTreeSet<String>,
 }
 
 impl Refusals {
@@ -60,6 +65,8 @@ impl Refusals {
 
 pub(super) struct Proxy {
     server: LocalServer,
+    /// One for each gateway of the policy.
+    gateways: Vec<LocalServer>,
     state: Arc<State>,
 }
 
@@ -73,7 +80,18 @@ impl Proxy {
         let state = Arc::new(State { policy: Arc::clone(policy), refusals: Mutex::default() });
         let shared = Arc::clone(&state);
         let server = LocalServer::start(move |stream, session| drop(shared.serve(stream, session)))?;
-        Ok(Proxy { server, state })
+        let mut gateways = Vec::new();
+        for gateway in policy.gateways.iter().cloned() {
+            let shared = Arc::clone(&state);
+            gateways.push(LocalServer::start(move |stream, _| drop(gateway.serve(&shared, stream)))?);
+        }
+        Ok(Proxy { server, gateways, state })
+    }
+
+    /// Returns the variables that name a gateway, with their new values.
+    pub(super) fn gateway_variables(&self) -> impl Iterator<Item = (&str, String)> {
+        let gateways = self.state.policy.gateways.iter().zip(&self.gateways);
+        gateways.map(|(gateway, server)| (gateway.variable.as_str(), gateway.value_with_port(server.port())))
     }
 
     /// Returns the value of the proxy variables.
@@ -147,7 +165,10 @@ impl State {
         match routes.connect(&host, address.port_u16(), is_tunnel) {
             Ok(server) if is_tunnel => tunnel(&head, reader, &server),
             Ok(server) => forward(&head, &address, &body, client, &server),
-            Err(error) => reply(502, &format!("brooks rehearse could not reach {host}: {error}")).send(&mut client),
+            Err(error) => {
+                self.refusals().unreachable.insert(host.clone());
+                reply(502, &format!("brooks rehearse could not reach {host}: {error}")).send(&mut client)
+            }
         }
     }
 }
