@@ -76,7 +76,35 @@ def test_system_prompts_and_tools_tell_the_steps_of_one_line_apart(rehearser):
         }}
     """
     for command in (rehearser.python(python), rehearser.node(node)):
-        assert steps(rehearser.record(command)) == [("step 1", 2), ("step 2", 1), ("step 3", 1)]
+        names, counts = zip(*steps(rehearser.record(command)))
+        assert counts == (2, 1, 1) and names[1].endswith("(prompt 2)") and names[2] == "search"
+
+
+def test_step_is_named_after_the_agent_of_a_framework(recorder):
+    library = recorder.folder / "site-packages"
+    library.mkdir()
+    (library / "agents.py").write_text("class Agent:\n    def run(self, ask): ask(self.name + '-model')")
+    source = """
+        sys.path.append(os.path.abspath("site-packages"))
+        from agents import Agent
+        for name in ("planner", "writer"):
+            agent = Agent()
+            agent.name = name
+            agent.run(ask)
+    """
+
+    assert steps(recorder.run_cleanly(recorder.python(source))) == [("planner", 1), ("writer", 1)]
+
+
+def test_node_child_quotes_a_reply_to_python(recorder):
+    source = """
+        import subprocess
+        request = json.dumps(body("m", "Ölig: " + ask().title()))
+        script = "fetch(process.argv[1], {method: 'POST', body: process.argv[2]}).then((reply) => reply.text())"
+        subprocess.run(["node", "-e", script, CHAT, request], check=True)
+    """
+
+    assert [row["task"] for row in recorder.run_cleanly(recorder.python(source)).rows] == ["item-1", "item-1"]
 
 
 def test_rehearsal_keeps_the_names_and_marks_what_has_changed(rehearser):

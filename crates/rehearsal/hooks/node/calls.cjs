@@ -94,6 +94,7 @@ class Call {
   /** @type {number | null} */
   standInGroup = null;
   code = callPath();
+  agent = steps.agentName();
   /**
    * Undoes the compression of the chunks.
    * @type {(raw: Buffer) => Buffer}
@@ -213,6 +214,8 @@ class Call {
       rehearsed: this.rehearsed,
       stand_in_group: this.standInGroup,
       site: { code: this.code, shape: steps.shape(model, request), opening: steps.opening(request) },
+      agent: this.agent,
+      tool: steps.firstTool(request),
       body: content.digest(model + body),
       request: asked.hashes(),
       reply: reply.strings.hashes(),

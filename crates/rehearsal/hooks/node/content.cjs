@@ -1,5 +1,7 @@
-// Reduces the bodies of a request and its reply to numbers and salted hashes. content.py does the same for Python.
+// Reduces the bodies of a request and its reply to numbers and salted hashes. content.py gives the same hashes.
 "use strict";
+
+const { crc32 } = require("node:zlib");
 
 /** @typedef {Record<string, any>} JsonObject */
 
@@ -35,36 +37,15 @@ const MIN_WORDS = 7;
 // Chinese and Japanese have no spaces, so their commas and full stops also end a word.
 const WORD = /[a-z0-9\u0080-\u3000\u3003-\uff0b\uff0d-\uffff]+/g;
 
-/** A hash of 53 bits, made of two multiplicative hashes of 32. */
-class Hasher {
-  /** @param {number} seed */
-  constructor(seed) {
-    this.low = seed ^ 0x811c9dc5;
-    this.high = seed ^ 0x9e3779b9;
-  }
+const SALT = crc32(process.env.BROOKS_RECORD_SALT ?? "");
 
-  /** @param {number} value */
-  add(value) {
-    this.low = Math.imul(this.low ^ value, 0x01000193);
-    this.high = Math.imul((this.high ^ (this.high >>> 15)) + value, 0x85ebca6b);
-  }
-
-  /** @param {string} text */
-  addText(text) {
-    for (let index = 0; index < text.length; index++) this.add(text.charCodeAt(index));
-    return this;
-  }
-
-  value() {
-    return (this.high >>> 11) * 2 ** 32 + (this.low >>> 0);
-  }
-}
-
-const SALT = new Hasher(0).addText(process.env.BROOKS_RECORD_SALT ?? "").high;
-
-/** @param {string} text */
+/**
+ * Returns 53 bits.
+ * @param {string} text
+ */
 function digest(text) {
-  return new Hasher(SALT).addText(text).value();
+  const bytes = Buffer.from(text);
+  return crc32(bytes, SALT) * 2 ** 21 + (crc32(bytes.toReversed(), SALT) >>> 11);
 }
 
 /**
@@ -76,16 +57,14 @@ function fingerprints(text) {
   if (text.length > HEAD_CHARACTERS + TAIL_CHARACTERS) {
     text = `${text.slice(0, HEAD_CHARACTERS)} ${text.slice(-TAIL_CHARACTERS)}`;
   }
-  const words = text.replaceAll("\\n", " ").toLowerCase().match(WORD) ?? [];
+  const plain = text.replaceAll("\\n", " ").replace(/[A-Z]+/g, (capitals) => capitals.toLowerCase());
+  const words = plain.match(WORD) ?? [];
   if (words.length < MIN_WORDS) return [];
 
-  const codes = words.map((word) => new Hasher(SALT).addText(word).high);
+  const codes = words.map((word) => crc32(word, SALT));
   const chosen = [];
   for (let start = 0; start + WORDS_PER_RUN <= codes.length; start++) {
-    if (codes[start] > codes[start + 1]) continue;
-    const hasher = new Hasher(SALT);
-    for (let index = start; index < start + WORDS_PER_RUN; index++) hasher.add(codes[index]);
-    chosen.push(hasher.value());
+    if (codes[start] <= codes[start + 1]) chosen.push(crc32(words.slice(start, start + WORDS_PER_RUN).join(" "), SALT));
   }
   return chosen;
 }

@@ -47,4 +47,21 @@ function opening(request) {
   return [...new Set(words.slice(0, OPENING_WORDS))].sort().map((word) => digest(word));
 }
 
-module.exports = { opening, shape };
+/**
+ * Returns the first name of a tool, a schema or a field.
+ * @param {Record<string, any>} request
+ */
+function firstTool(request) {
+  const [name] = namesIn(SHAPE_KEYS.map((key) => request[key]));
+  return name && Buffer.from(name).toString();
+}
+
+/** Returns the name of the running agent or node of LangGraph. */
+function agentName() {
+  const run = Reflect.get(globalThis, Symbol.for("ls:tracing_async_local_storage"))?.getStore?.();
+  const metadata = run?.extra?.[Symbol.for("lc:child_config")]?.metadata;
+  const name = metadata?.lc_agent_name ?? metadata?.langgraph_node;
+  return typeof name === "string" ? Buffer.from(name).toString() : undefined;
+}
+
+module.exports = { agentName, firstTool, opening, shape };

@@ -41,6 +41,9 @@ pub(super) struct Call {
     /// Calls with equal sites share one.
     pub(super) site: Option<Arc<Site>>,
     pub(super) step: Option<Arc<StepLabel>>,
+    /// With the model, these can name its step.
+    pub(super) agent: Option<CompactString>,
+    pub(super) tool: Option<CompactString>,
     pub(super) launch: InProcess,
     pub(super) model: CompactString,
     /// The model that the reply names, if it is another one.
@@ -74,6 +77,8 @@ impl Call {
             stand_in_group: event.stand_in_group,
             site: event.site.as_ref().map(|site| shared(site, sites)),
             step: None,
+            agent: event.agent.as_deref().map(Into::into),
+            tool: event.tool.as_deref().map(Into::into),
             launch: (event.process, event.launch),
             model: event.model.chars().take(MAX_MODEL_CHARACTERS).collect(),
             response_model: response_model.map(|model| model.chars().take(MAX_MODEL_CHARACTERS).collect()),

@@ -95,6 +95,10 @@ pub(super) struct CallEvent {
     /// The number of the group in which the stand-in of a rehearsal has put the call.
     pub(super) stand_in_group: Option<usize>,
     pub(super) site: Option<Site>,
+    /// A framework's name for the agent or the node that made the call.
+    pub(super) agent: Option<String>,
+    /// The first name of a tool or a schema in the request.
+    pub(super) tool: Option<String>,
     /// The thread, task or job of a pool that made the call, numbered in the order in which the process created them.
     #[serde(default)]
     pub(super) launch: u64,

@@ -7,7 +7,7 @@
 //! | leave out redirects, and the calls that a gateway passes on | `hops` |
 //! | find the replies that a request quotes | `quotes` |
 //! | find retries, and group the calls into tasks | `tasks` |
-//! | group the calls into steps, and name them | `steps` |
+//! | group the calls into steps, and name them | `steps`, `step_traits` |
 //! | place the calls for a file of replies | `places` |
 //! | compare two runs | `difference` |
 //! | write the rows, and sum them up | `rows`, `totals` |
@@ -20,6 +20,7 @@ mod limits;
 mod places;
 mod quotes;
 mod rows;
+mod step_traits;
 mod steps;
 mod tasks;
 #[cfg(test)]

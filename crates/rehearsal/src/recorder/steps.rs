@@ -1,4 +1,4 @@
-//! Groups calls into *steps*, such as "debater" and "judge", and names each after the code that makes its calls.
+//! Groups calls into *steps*, such as "debater" and "judge", and names each after what sets it apart.
 //!
 //! The calls of a step have one shape (model, tools and schema), one call path, and system prompts that open alike.
 
@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::call::{Call, StepLabel};
 use super::event::{Frame, Site};
+use super::step_traits::{Traits, distinguishing_names};
 use crate::calls::StepChange;
 
 /// If one line of code sends more different system prompts than this, they are data, and all its calls are one step.
@@ -62,7 +63,13 @@ impl StepNames {
             }
         }
 
-        self.name_groups(&groups.iter().flatten().copied().collect());
+        let mut traits: BTreeMap<usize, Traits> = BTreeMap::new();
+        for (call, group) in calls.iter().zip(&groups) {
+            if let Some(group) = *group {
+                traits.entry(group).or_insert_with(|| Traits::new(call)).add(call);
+            }
+        }
+        self.name_groups(&traits);
         for (call, group) in calls.iter_mut().zip(groups) {
             if call.step.is_none() {
                 call.step = group.and_then(|group| self.groups[group].label.clone());
@@ -86,17 +93,17 @@ impl StepNames {
     }
 
     /// Names those of the groups that have no name yet.
-    fn name_groups(&mut self, groups: &BTreeSet<usize>) {
-        let sites: Vec<Arc<Site>> = groups.iter().map(|&group| Arc::clone(&self.groups[group].first_site)).collect();
+    fn name_groups(&mut self, groups: &BTreeMap<usize, Traits>) {
+        let sites: Vec<Arc<Site>> = groups.keys().map(|&group| Arc::clone(&self.groups[group].first_site)).collect();
         let code = SharedCode::new(&sites);
-        for (position, (&group, site)) in groups.iter().zip(&sites).enumerate() {
+        for ((&group, traits), site) in groups.iter().zip(&sites) {
             let group = &mut self.groups[group];
             if group.label.is_some() {
                 continue;
             }
 
-            let numbered = (position + 1..usize::MAX).map(|number| format!("step {number}"));
-            let mut names = code.names_for(&site.code).into_iter().chain(numbered);
+            let names = distinguishing_names(traits, groups.values(), code.names_for(&site.code), &site.code);
+            let mut names = names.map(|name| name.chars().take(MAX_NAME_CHARACTERS).collect::<String>());
             let name = names.find(|name| !self.used_names.contains(name)).unwrap_or_default();
             self.used_names.insert(name.clone());
             group.label = Some(Arc::new(StepLabel { name, change: group.is_new.then_some(StepChange::New) }));
@@ -150,6 +157,6 @@ impl<'a> SharedCode<'a> {
                 names.push(format!("{file}:{line}"));
             }
         }
-        names.into_iter().map(|name| name.chars().take(MAX_NAME_CHARACTERS).collect()).collect()
+        names
     }
 }

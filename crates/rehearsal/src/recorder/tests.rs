@@ -260,9 +260,26 @@ fn step_is_named_by_its_own_function_or_line_or_else_numbered() {
 
     assert_eq!(
         steps(&events, &mut StepNames::default()),
-        ["plan", "team.py:6", "team.py:7", "step 4", "step 4", "step 5"]
+        ["plan", "team.py:6", "team.py:7", "team.py:22 (prompt 1)", "team.py:22 (prompt 1)", "team.py:22 (prompt 2)"]
     );
     assert_eq!(steps(&events[3..4], &mut StepNames::default()), ["team.py:22"]);
+}
+
+#[test]
+fn steps_of_one_line_are_named_by_agent_model_or_tool() {
+    let event = |start: u32, mut more: Value| {
+        more["site"] = json!({ "code": [("team.py", "main", 5)], "shape": start / 2, "opening": [] });
+        call(start, more)
+    };
+    let events = [
+        event(0, json!({ "agent": "critic_1" })),
+        event(1, json!({ "agent": "critic_2" })),
+        event(2, json!({ "model": "small" })),
+        event(4, json!({ "tool": "Verdict" })),
+        event(6, json!({ "tool": "search" })),
+    ];
+
+    assert_eq!(steps(&events, &mut StepNames::default()), ["critic", "critic", "small", "Verdict", "search"]);
 }
 
 #[test]
@@ -271,7 +288,7 @@ fn step_keeps_its_name_in_later_runs() {
     steps(&[call_from(0, &[], &[1]), call_from(1, &[], &[2])], &mut names);
 
     let later = [call_from(0, &[], &[3]), call_from(1, &[], &[2]), call_from(2, &[], &[1])];
-    assert_eq!(steps(&later, &mut names), ["step 3", "step 2", "step 1"]);
+    assert_eq!(steps(&later, &mut names), [3, 2, 1].map(|number| format!("m (prompt {number})")));
 }
 
 #[test]
@@ -296,7 +313,7 @@ fn rehearsed_step_keeps_its_recorded_name_and_a_new_one_gets_another() {
 
     let mut file = Vec::new();
     program.write(&mut file).unwrap();
-    assert_eq!(step_names(&program), ["team.py:4", "team.py:4", "step 2"]);
+    assert_eq!(step_names(&program), ["team.py:4", "team.py:4", "team.py:4 (prompt 1)"]);
     assert_eq!(String::from_utf8(file).unwrap().matches(r#""step_change":"new""#).count(), 1);
 }
 

@@ -27,18 +27,23 @@ LIBRARY_FOLDERS = (os.path.dirname(os.__file__) + os.sep, FOLDER + os.sep)
 # The attribute of a thread, a job or a task that holds its `Launch`.
 LAUNCH = "_brooks_launch"
 
+# The methods and functions of frameworks hold their agent in these variables, and its name in these attributes.
+AGENT_VARIABLES = ("self", "agent")
+NAME_ATTRIBUTES = ("name", "_name", "role")
+
 launch_numbers = itertools.count(1)
 
 
 class Launch:
     """When and where the program created a thread, a job or a task."""
 
-    def __init__(self, number: int, frames: list[Frame]) -> None:
+    def __init__(self, number: int, frames: list[Frame], agent: str | None) -> None:
         self.number = number
         self.frames = frames
+        self.agent = agent
 
 
-MAIN = Launch(0, [])
+MAIN = Launch(0, [], None)
 
 
 @functools.lru_cache(maxsize=None)
@@ -81,8 +86,34 @@ def call_path() -> list[Frame]:
     return list(reversed(outermost_first))[:MAX_FRAMES]
 
 
+def name_of_agent(value: object) -> str | None:
+    """It reads no property, so none of the framework's code runs."""
+    if not any(kind.__name__.endswith("Agent") for kind in type(value).__mro__):
+        return None
+    names = map(getattr(value, "__dict__", {}).get, NAME_ATTRIBUTES)
+    return next((name for name in names if isinstance(name, str) and name), None)
+
+
+def agent_name() -> str | None:
+    """Returns a framework's name for the running agent, or for the node of LangGraph."""
+    frame: FrameType | None = sys._getframe()
+    while frame is not None:
+        code = frame.f_code
+        if "agent" in code.co_filename.lower() and own_file_name(code.co_filename) is None:
+            variables = frame.f_locals
+            name = next(filter(None, (name_of_agent(variables.get(name)) for name in AGENT_VARIABLES)), None)
+            if name is not None:
+                return name
+        frame = frame.f_back
+
+    configuration = getattr(sys.modules.get("langchain_core.runnables.config"), "var_child_runnable_config", None)
+    metadata = ((configuration and configuration.get(None)) or {}).get("metadata") or {}
+    node = metadata.get("lc_agent_name") or metadata.get("langgraph_node")
+    return node if isinstance(node, str) else current_launch().agent
+
+
 def note_launch(launched: object) -> None:
-    launch = Launch(next(launch_numbers), call_path())
+    launch = Launch(next(launch_numbers), call_path(), agent_name())
     try:
         setattr(launched, LAUNCH, launch)
     except AttributeError:

@@ -66,6 +66,7 @@ class Call:
         self.thread = threading.get_ident()
         self.job = jobs.current()
         self.code = call_paths.call_path()
+        self.agent = call_paths.agent_name()
         self.launch = call_paths.current_launch().number
 
         self.request = b""
@@ -215,6 +216,8 @@ class Call:
             "rehearsed": self.rehearsed,
             "stand_in_group": self.stand_in_group,
             "site": {"code": self.code, "shape": steps.shape(model, request), "opening": steps.opening(request)},
+            "agent": self.agent and replies.as_text(self.agent),
+            "tool": steps.first_tool(request),
             "launch": self.launch,
             "body": content.digest(model.encode(errors="ignore") + self.request),
             "request": asked.hashes(),

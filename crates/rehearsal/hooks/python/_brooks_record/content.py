@@ -1,4 +1,4 @@
-"""Reduces the bodies of a request and its reply to numbers and salted hashes. content.cjs does the same for Node."""
+"""Reduces the bodies of a request and its reply to numbers and salted hashes. content.cjs gives the same hashes."""
 
 from __future__ import annotations
 
@@ -93,14 +93,14 @@ def fingerprints(text: str) -> list[int]:
 
     # These iterators run in C, which is several times faster than a loop.
     codes = list(map(zlib.crc32, words, itertools.repeat(SALT)))
-    runs = zip(codes, codes[1:], codes[2:], codes[3:], codes[4:])
+    runs = zip(words, words[1:], words[2:], words[3:], words[4:])
     chosen = itertools.compress(runs, map(operator.le, codes, codes[1:]))
-    # Unlike the hash of a string, the hash of a tuple of numbers is the same in every process.
-    return list(map(hash, chosen))
+    return list(map(zlib.crc32, map(b" ".join, chosen), itertools.repeat(SALT)))
 
 
 def digest(data: bytes) -> int:
-    return hash((zlib.crc32(data, SALT), zlib.adler32(data), len(data)))
+    """Returns 53 bits, which is as many as a number in JavaScript holds."""
+    return zlib.crc32(data, SALT) << 21 | zlib.crc32(data[::-1], SALT) >> 11
 
 
 def packed(hashes: list[int]) -> str:

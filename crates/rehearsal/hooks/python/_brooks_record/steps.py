@@ -32,9 +32,15 @@ def names_in(value: Any) -> Iterator[str]:
             yield from names_in(inner)
 
 
+def first_tool(request: dict[str, Any]) -> str | None:
+    """Returns the first name of a tool, a schema or a field."""
+    name = next(names_in([request.get(key) for key in SHAPE_KEYS]), None)
+    return name and name.encode(errors="replace").decode()
+
+
 def shape(model: str, request: dict[str, Any]) -> int:
     names = {NUMBER.sub("#", name) for name in names_in([request.get(key) for key in SHAPE_KEYS])}
-    return digest(json.dumps([model, sorted(names)]).encode())
+    return digest(json.dumps([model, sorted(names)], separators=(",", ":")).encode())
 
 
 def opening(request: dict[str, Any]) -> list[int]:
