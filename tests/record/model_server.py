@@ -4,6 +4,7 @@ Every reply has 100 input tokens, 60 of them cached, and 20 output tokens. Words
 
     flaky   the first attempt of each body gets the status 429
     down    every attempt gets the status 503, with a code and with advice on retries
+    echoes  the reply repeats the last message
     hangs   no reply comes
     stalls  a stream stops halfway, and stays open
     breaks  a stream ends with an error event
@@ -11,7 +12,7 @@ Every reply has 100 input tokens, 60 of them cached, and 20 output tokens. Words
     drops   the connection is closed halfway through a stream
 
 A request with the key `canned` gets that value as its reply, or as its events if it is a list. It is not logged.
-A path that starts with /moved is redirected to the rest of it, and one that starts with /tool accepts any body.
+A path that starts with /moved is redirected to the rest of it, and one that starts with /tool accepts any body, or a GET.
 One that starts with /later is answered with a 303, after which a GET fetches the canned reply.
 """
 
@@ -139,6 +140,13 @@ class Handler(BaseHTTPRequestHandler):
     server: ModelServer
 
     def do_GET(self) -> None:
+        if self.path.startswith("/tool"):
+            # The page repeats its address and the key, and is not valid UTF-8 on request.
+            page = f"{self.path} {self.headers['x-api-key']}".encode() + b"\xff" * ("binary" in self.path)
+            time.sleep(LATENCY_S)
+            self.send_head(200, {"content-type": "text/plain", "content-length": str(len(page))})
+            self.wfile.write(page)
+            return
         request = json.loads(self.server.waiting[self.path.removeprefix("/result")])
         self.send_canned(request["canned"])
 
@@ -156,6 +164,9 @@ class Handler(BaseHTTPRequestHandler):
         if path.startswith("/tool"):
             self.send_json(202, {"stored": len(body)})
             return
+        if path.endswith("/count_tokens"):
+            self.send_json(200, {"input_tokens": 4242})
+            return
         request = json.loads(body)
         if "canned" in request:
             self.send_canned(request["canned"])
@@ -172,6 +183,8 @@ class Handler(BaseHTTPRequestHandler):
         time.sleep(HANG_S if "hangs" in model else LATENCY_S)
 
         words = [f"{SECRET} ", *(f"w{random.getrandbits(40):x} " for _ in range(15))]
+        if "echoes" in model:
+            words = [request["messages"][-1]["content"], " "]
         reply = next(reply for ending, reply in REPLIES.items() if path.endswith(ending))
         whole, stream = reply(request, words)
         if request.get("stream") or "streamGenerate" in path:
