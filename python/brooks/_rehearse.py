@@ -28,7 +28,7 @@ def rehearse(
     replies: str | os.PathLike[str],
     command: str | Sequence[str | os.PathLike[str]],
     *,
-    agents: int | str | Iterable[int],
+    agents: int | str | Iterable[int] | None = None,
     axes: Mapping[str, Values] | None = None,
     call_time: Values | None = None,
     rate_limit: Values | None = None,
@@ -41,6 +41,7 @@ def rehearse(
     prepare: str | None = None,
     allow_network: bool = False,
     in_place: bool = False,
+    allow_write: Sequence[str | os.PathLike[str]] = (),
     threads: int | None = None,
     verify: bool = False,
     output: str | os.PathLike[str] = "rehearsal.jsonl",
@@ -75,6 +76,7 @@ def rehearse(
     words += [f"--axis={name}={_listed(values)}" for name, values in (axes or {}).items()]
     words += ["--allow-network"] if allow_network else []
     words += ["--in-place"] if in_place else []
+    words += [f"--allow-write={os.fspath(path)}" for path in allow_write]
     words += ["--verify"] if verify else []
     program = shlex.split(command) if isinstance(command, str) else [os.fspath(word) for word in command]
 

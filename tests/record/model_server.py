@@ -12,7 +12,7 @@ Every reply has 100 input tokens, 60 of them cached, and 20 output tokens. Words
     drops   the connection is closed halfway through a stream
 
 A request with the key `canned` gets that value as its reply, or as its events if it is a list. It is not logged.
-A path that starts with /moved is redirected to the rest of it, and one that starts with /tool accepts any body, or a GET.
+A path that starts with /moved is redirected to the rest of it, and one that starts with /tool accepts any request.
 One that starts with /later is answered with a 303, after which a GET fetches the canned reply.
 """
 

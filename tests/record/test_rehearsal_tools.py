@@ -19,7 +19,8 @@ PYTHON_CLIENTS = {
 NODE_CLIENTS = {
     "fetch": "const get = async (url) => (await fetch(url, { headers })).text();",
     "axios": "import axios from 'axios'; const get = async (url) => (await axios.get(url, { headers })).data;",
-    "undici": "import { request } from 'undici'; const get = async (url) => (await request(url, { headers })).body.text();",
+    "undici": """import { request } from 'undici';
+        const get = async (url) => (await request(url, { headers })).body.text();""",
     "get": """import http from 'node:http'; import { text } from 'node:stream/consumers';
         const get = (url) => new Promise((done) => http.get(url, { headers }, done)).then(text);""",
 }

@@ -76,7 +76,7 @@ def test_system_prompts_and_tools_tell_the_steps_of_one_line_apart(rehearser):
         }}
     """
     for command in (rehearser.python(python), rehearser.node(node)):
-        names, counts = zip(*steps(rehearser.record(command)))
+        names, counts = zip(*steps(rehearser.record(command)), strict=True)
         assert counts == (2, 1, 1) and names[1].endswith("(prompt 2)") and names[2] == "search"
 
 

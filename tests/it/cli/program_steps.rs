@@ -17,13 +17,21 @@ struct Debate {
     tokens_per_agent: u32,
     takes_turns: bool,
     judgements: u32,
+    /// The seconds for which the judge waits, as for a rate limit.
+    wait: u32,
     /// Empty if the rows name no step.
     names: &'static [&'static str],
     change: Option<&'static str>,
 }
 
-const DEBATE: Debate =
-    Debate { tokens_per_agent: 1000, takes_turns: false, judgements: 1, names: &["debate", "judge"], change: None };
+const DEBATE: Debate = Debate {
+    tokens_per_agent: 1000,
+    takes_turns: false,
+    judgements: 1,
+    wait: 0,
+    names: &["debate", "judge"],
+    change: None,
+};
 
 impl Debate {
     fn log(self, sizes: &[u32]) -> String {
@@ -31,7 +39,8 @@ impl Debate {
         for &size in sizes {
             let turn = |agent: u32| if self.takes_turns { 3 * agent } else { 0 };
             let speeches = (0..size).map(|agent| (0, turn(agent), 3, self.tokens_per_agent * size));
-            let judgements = (0..self.judgements).map(|number| (1, turn(size - 1) + 3 + number, 1, 100 * size));
+            let judgements =
+                (0..self.judgements).map(|number| (1, turn(size - 1) + 3 + self.wait + number, 1, 100 * size));
 
             let started = 1_800_000_000 + 1000 * size;
             for (task, (step, start, seconds, tokens)) in speeches.chain(judgements).enumerate() {
@@ -118,6 +127,7 @@ fn single_run_has_its_steps_in_replay_and_sweep() {
 fn failed_check_names_only_the_step_that_has_changed() {
     for (now, cause, other) in [
         (Debate { tokens_per_agent: 1410, ..DEBATE }, "debate: input tokens +41 % at 8 agents", "judge:"),
+        (Debate { tokens_per_agent: 1300, wait: 60, ..DEBATE }, "debate: input tokens +30 %", "judge:"),
         (Debate { takes_turns: true, ..DEBATE }, "debate: time +700 % at 8 agents", "judge:"),
         (Debate { judgements: 2, ..DEBATE }, "judge: calls +100 % at 8 agents", "debate:"),
         (Debate { judgements: 2, names: &["a.py:7", "a.py:9"], ..DEBATE }, "a.py:9: calls +100 %", "a.py:7:"),

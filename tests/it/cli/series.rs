@@ -192,6 +192,16 @@ fn sizes_under_a_doubling_apart_leave_the_kind_of_work_unsure() {
 }
 
 #[test]
+fn same_tokens_in_more_batches_are_fixed_work() {
+    let batches =
+        |size| with((0..size).map(|batch| call(size, 0, batch, batch)).collect(), "input_tokens", 32_000 / size);
+
+    let answer = sweep(&recorded(&[batches(1), batches(2), batches(8)]), "");
+
+    assert_eq!((&answer["series"]["work"], &answer["doubts"]), (&json!("fixed"), &json!([])));
+}
+
+#[test]
 fn rehearsal_at_one_size_has_one_row_and_counts_borrowed_replies() {
     let mut calls = with(pool(4, 99), "rehearsed", "exact");
     calls[0]["rehearsed"] = "borrowed".into();

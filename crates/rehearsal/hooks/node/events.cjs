@@ -42,7 +42,8 @@ function markLoss(code) {
 
 /**
  * Writes an event that only has a name.
- * @param {"loaded" | "unhooked" | "failed" | "skipped" | "unrecorded" | "refused" | "unreachable" | "unseen" | "called"} kind
+ * @param {"loaded" | "unhooked" | "failed" | "skipped" | "unrecorded" | "refused"
+ *   | "unreachable" | "unseen" | "called"} kind
  * @param {string} subject
  */
 function report(kind, subject) {

@@ -40,7 +40,9 @@ function redirectFetch(owner = globalThis) {
     const path = movedPath(method, url, options?.body);
     if (!path) return send(input, options);
     // Only now does the stack hold the program's frames, so a model call keeps this path.
-    const pathFor = (/** @type {unknown} */ body) => (isForOtherService(path, body) ? movedPath(method, url, body) : path);
+    const pathFor = (/** @type {unknown} */ body) => {
+      return isForOtherService(path, body) ? movedPath(method, url, body) : path;
+    };
     return request ? sendRequest(request, options, pathFor) : send(ORIGIN + path, forStandIn(options));
   };
 }

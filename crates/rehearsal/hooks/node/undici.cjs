@@ -19,7 +19,7 @@ const IS_SEEN = Symbol("seen by brooks");
 function pairsOf(headers) {
   if (!Array.isArray(headers)) return headersOf(headers);
   const texts = headers.flat().map(String);
-  return texts.flatMap((name, index) => (index % 2 ? [] : [/** @type {[string, string]} */ ([name, texts[index + 1]])]));
+  return headersOf(texts.flatMap((name, index) => (index % 2 ? [] : [[name, texts[index + 1]]])));
 }
 
 /**
@@ -34,7 +34,7 @@ function watchHandler(call, handler) {
    */
   function answer(status, headers) {
     if (status < 200) return;
-    const pairs = pairsOf(headers).map(([name, value]) => /** @type {[string, string]} */ ([name.toLowerCase(), value]));
+    const pairs = headersOf(pairsOf(headers).map(([name, value]) => [name.toLowerCase(), value]));
     call.answer(status, pairs);
     call.decode = (raw) => decompress(new Map(pairs).get("content-encoding"), raw);
   }

@@ -10,8 +10,7 @@ use crate::clock::Jumps;
 use crate::launch::LaunchError;
 use crate::launch::command::{PLACEHOLDER, has_placeholder, small_numbers};
 use crate::replies::{Conduct, RunConditions, TypedLimits};
-use crate::runner::attempt::Job;
-use crate::runner::run::Company;
+use crate::runner::attempt::{Company, Job};
 use crate::runner::{Combination, Outcome, Settings};
 
 /// At most this many guesses of the recorded size are tried.
