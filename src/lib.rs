@@ -249,7 +249,7 @@ use brooks_base::{calls, engine, problem, secrets};
 use brooks_formats::{plan, table, trace};
 use brooks_laws::scaling;
 #[cfg(feature = "cli")]
-use brooks_rehearsal::{clock, launch, recorder, replies, runner, stand_in};
+use brooks_rehearsal::{clock, faults, launch, recorder, replies, runner, stand_in};
 use brooks_sim::{record, simulation, spec, team, workload};
 use brooks_study::{corpus, experiment, prediction, scenario};
 

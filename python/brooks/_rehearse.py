@@ -29,6 +29,7 @@ def rehearse(
     command: str | Sequence[str | os.PathLike[str]],
     *,
     agents: int | str | Iterable[int] | None = None,
+    faults: str | Iterable[str] | None = None,
     axes: Mapping[str, Values] | None = None,
     call_time: Values | None = None,
     rate_limit: Values | None = None,
@@ -44,7 +45,7 @@ def rehearse(
     allow_write: Sequence[str | os.PathLike[str]] = (),
     threads: int | None = None,
     verify: bool = False,
-    output: str | os.PathLike[str] = "rehearsal.jsonl",
+    output: str | os.PathLike[str] | None = None,
     cwd: str | os.PathLike[str] | None = None,
 ) -> dict[str, Any]:
     """Runs `command` once for each combination, and answers its model calls from the file `replies`.
@@ -52,13 +53,18 @@ def rehearse(
     Returns the document of `brooks rehearse --format json` as a dict, with its headline under `text`. The keywords are
     that command's flags. In the command, `{n}` stands for each of the `agents`, and `{rounds}` for each value of
     `axes={"rounds": [1, 2]}`. A number is a factor in `call_time`, seconds in `deadline`, and dollars in `budget`.
-    The calls are written to `output`, which `advise` reads. Paths are relative to `cwd`, where the program runs.
+    The calls are written to `output`, by default rehearsal.jsonl, which `advise` reads. Paths are relative to `cwd`,
+    where the program runs.
+
+    With `faults`, such as `"all"` or `["hang", "limit@review"]`, one call goes wrong in each run, and the dict lists
+    the program's `problems`. They raise nothing. `agents` is then optional, and no file is written.
 
     If no team meets the deadline and the budget, `chosen` lacks it and a `BrooksWarning` says so.
     Raises `ValueError` for bad input, and `RehearsalError` if a run has no result.
     """
     flags = {
         "agents": _listed(agents),
+        "faults": _listed(faults),
         "call-time": _listed(call_time, unit="x"),
         "rate-limit": _listed(rate_limit),
         "reps": reps,
@@ -69,7 +75,7 @@ def rehearse(
         "clock": clock,
         "prepare": prepare,
         "threads": threads,
-        "output": os.fspath(output),
+        "output": None if output is None else os.fspath(output),
     }
     words = ["rehearse", os.fspath(replies), "--format=json"]
     words += [f"--{flag}={value}" for flag, value in flags.items() if value is not None]
@@ -87,7 +93,10 @@ def rehearse(
         raise RehearsalError(done.stderr.strip())
 
     document: dict[str, Any] = json.loads(done.stdout)
-    if done.returncode != _SUCCESS:
+    if faults is not None:
+        if not document["complete"] or (done.returncode != _SUCCESS and not document["problems"]):
+            raise RehearsalError(done.stderr.strip())
+    elif done.returncode != _SUCCESS:
         has_limits = deadline is not None or budget is not None
         if not has_limits or len(document["chosen"]) == len(document["series"]["curves"]):
             raise RehearsalError(done.stderr.strip())

@@ -43,3 +43,11 @@ def test_bad_input_and_a_failing_program_raise(folder):
         rehearse(folder, agents=2, axes={"depth": [1, 2]})
     with pytest.raises(brooks.RehearsalError, match="rounds=many"):
         rehearse(folder, agents=2, axes={"rounds": [1, "many"]})
+
+
+def test_faults_are_returned_as_problems(folder):
+    answer = rehearse(folder, [sys.executable, "team.py", "4"], faults=["error@review", "slow"])
+
+    assert [(problem["problem"], problem["faults"]) for problem in answer["problems"]] == [("crashes", ["error"])]
+    assert [row["outcome"] for row in answer["rows"]] == ["crashes", "recovers"]
+    assert not (folder / "rehearsal.jsonl").exists()

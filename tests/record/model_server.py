@@ -10,6 +10,7 @@ Every reply has 100 input tokens, 60 of them cached, and 20 output tokens. Words
     breaks  a stream ends with an error event
     cuts    a stream ends halfway, as if it were complete
     drops   the connection is closed halfway through a stream
+    prose   the reply has plain words, which depend on the request
 
 A request with the key `canned` gets that value as its reply, or as its events if it is a list. It is not logged.
 A path that starts with /moved is redirected to the rest of it, and one that starts with /tool accepts any request.
@@ -185,6 +186,9 @@ class Handler(BaseHTTPRequestHandler):
         words = [f"{SECRET} ", *(f"w{random.getrandbits(40):x} " for _ in range(15))]
         if "echoes" in model:
             words = [request["messages"][-1]["content"], " "]
+        if "prose" in model:
+            letters = random.Random(body)
+            words = ["".join(letters.choices("lmnoprstu", k=6)) + " " for _ in words]
         reply = next(reply for ending, reply in REPLIES.items() if path.endswith(ending))
         whole, stream = reply(request, words)
         if request.get("stream") or "streamGenerate" in path:

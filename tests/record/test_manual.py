@@ -38,7 +38,7 @@ def run(line, folder, environment):
     done = subprocess.run(
         [*BROOKS, *words], cwd=folder, env=environment, capture_output=True, text=True, timeout=TIMEOUT_S
     )
-    assert done.returncode == done.stdout.startswith("fail:"), done.stderr
+    assert done.returncode == done.stdout.startswith(("fail:", "The program has")), done.stderr
     return done.stdout
 
 
@@ -57,8 +57,9 @@ def test_the_page_records_rehearses_and_fails_a_check(page, tmp_path, environmen
 
     outputs = []
     for language, block in re.findall(r"^```(\w+)\n(.*?)^```", (ROOT / page).read_text(), re.DOTALL | re.MULTILINE):
-        if language == "diff" and "ThreadPoolExecutor" in block:
-            before, after = (line[1:] for line in block.splitlines())
+        if language == "diff" and ("ThreadPoolExecutor" in block or "urlopen" in block):
+            lines = block.splitlines(keepends=True)
+            before, after = ("".join(line[1:] for line in lines if line[0] != other) for other in "+-")
             assert before in program.read_text()
             program.write_text(program.read_text().replace(before, after))
         elif language == "shell":
@@ -70,7 +71,7 @@ def test_the_page_records_rehearses_and_fails_a_check(page, tmp_path, environmen
                 outputs.append(run(line, folder, environment))
                 assert stable(outputs[-1]).startswith(stable(quoted.removesuffix("...\n"))), outputs[-1]
 
-    assert outputs[-1].startswith("fail: rehearsal: at 32 agents")
+    assert any(output.startswith("fail: rehearsal: at 32 agents") for output in outputs)
     assert len((tmp_path / "served.jsonl").read_text().splitlines()) == 13, "only the recording calls the model"
 
 

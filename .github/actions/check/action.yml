@@ -45,6 +45,11 @@ inputs:
   clock:
     description: For rehearse, "auto", "real" or "virtual"
     default: ""
+  faults:
+    description: >-
+      For rehearse, faults to try, such as "all" or "hang,limit"; the step fails if the program has a problem. It needs
+      neither sizes nor baselines
+    default: ""
   rehearse-arguments:
     description: More arguments for brooks rehearse, one on each line, such as "--prepare=rm -rf cache"
     default: ""
@@ -115,7 +120,8 @@ runs:
     - name: Rehearse the program
       if: >-
         inputs.rehearse || inputs.replies || inputs.sizes || inputs.axes || inputs.call-time || inputs.rate-limit ||
-        inputs.reps || inputs.deadline || inputs.budget || inputs.model || inputs.clock || inputs.rehearse-arguments
+        inputs.reps || inputs.deadline || inputs.budget || inputs.model || inputs.clock || inputs.faults ||
+        inputs.rehearse-arguments
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       env:
@@ -130,28 +136,34 @@ runs:
         BUDGET: ${{ inputs.budget }}
         MODEL: ${{ inputs.model }}
         CLOCK: ${{ inputs.clock }}
+        FAULTS: ${{ inputs.faults }}
         ARGUMENTS: ${{ inputs.rehearse-arguments }}
       run: |
-        if [[ -z "$COMMAND" || -z "$REPLIES" || -z "$SIZES" ]]; then
-          echo "::error title=brooks rehearse::a rehearsal needs the inputs rehearse, replies and sizes"
+        if [[ -z "$COMMAND" || -z "$REPLIES" || -z "$SIZES$FAULTS" ]]; then
+          echo "::error title=brooks rehearse::a rehearsal needs the inputs rehearse and replies, and sizes or faults"
           exit 2
         fi
-        arguments=("$REPLIES" -n "$SIZES")
+        arguments=("$REPLIES")
+        [[ -z "$SIZES" ]] || arguments+=(-n "$SIZES")
         option() { [[ -z "$2" ]] || arguments+=("--$1=$2"); }
         while read -r axis; do
           option axis "$axis"
         done <<<"${AXES//$'\r'/}"
         option call-time "$CALL_TIME"
         option rate-limit "$RATE_LIMIT"
-        option reps "$REPS"
-        option deadline "$DEADLINE"
-        option budget "$BUDGET"
-        option model "$MODEL"
         option clock "$CLOCK"
         while read -r argument; do
           [[ -z "$argument" ]] || arguments+=("$argument")
         done <<<"${ARGUMENTS//$'\r'/}"
-        "$RUNNER_TEMP/brooks/bin/brooks" rehearse "${arguments[@]}" -- "$BASH" -ec "$COMMAND"
+        rehearse() { "$RUNNER_TEMP/brooks/bin/brooks" rehearse "${arguments[@]}" "$@" -- "$BASH" -ec "$COMMAND"; }
+        [[ -z "$FAULTS" ]] || rehearse "--faults=$FAULTS"
+
+        # Without sizes, brooks refuses a budget or a deadline, so that neither is ignored.
+        option reps "$REPS"
+        option deadline "$DEADLINE"
+        option budget "$BUDGET"
+        option model "$MODEL"
+        [[ -z "$SIZES$REPS$DEADLINE$BUDGET$MODEL" ]] || rehearse
     - name: Check the baselines
       shell: bash
       working-directory: ${{ inputs.working-directory }}
@@ -161,7 +173,9 @@ runs:
         CHANGED: ${{ inputs.changed-scenarios }}
         ALLOW_BETTER: ${{ inputs.allow-better }}
         ALLOW_INCONCLUSIVE: ${{ inputs.allow-inconclusive }}
+        ONLY_FAULTS: ${{ inputs.faults != '' && inputs.sizes == '' && inputs.record == '' }}
       run: |
+        [[ "$ONLY_FAULTS" != true || -e "$BASELINES" ]] || exit 0
         read -ra arguments <<<"$(tr '\r\n' '  ' <<<"$ARGUMENTS")"
         has() { [[ " ${arguments[*]} " == *" $1 "* ]]; }
         allow() {

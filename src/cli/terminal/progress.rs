@@ -69,6 +69,12 @@ impl Progress {
         }
     }
 
+    /// Like [`Progress::start_run`], for runs that are too many to get a line each.
+    pub(in crate::cli) fn start_short_run(&self, done: usize, run: &dyn Display) {
+        self.set_suffix(format!(", at {run}"));
+        self.reach(done as u64);
+    }
+
     /// Reports the calls that a run of the program has made so far.
     pub(in crate::cli) fn count_calls(&self, run: &dyn Display, calls: usize) {
         self.set_suffix(format!(", {} at {run}", plural(calls, "call")));

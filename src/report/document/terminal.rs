@@ -161,7 +161,8 @@ fn push_labelled(out: &mut String, lines: &[(&str, String)], width: usize) {
     for (label, text) in lines {
         let room = if label.is_empty() { usize::MAX } else { width.saturating_sub(indent) };
         for (index, part) in text.split('\n').flat_map(|line| broken(line, room)).enumerate() {
-            push_lines(out, [format!("{:indent$}{part}", if index == 0 { label } else { "" })]);
+            let line = format!("{:indent$}{part}", if index == 0 { label } else { "" });
+            push_lines(out, [line.trim_end()]);
         }
     }
 }

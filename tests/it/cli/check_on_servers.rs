@@ -129,6 +129,14 @@ fn action_passes_its_inputs_to_record_and_rehearse_unchanged() {
     let options = "[--axis=rounds=1,2][--axis=design=a b][--call-time=2x][--reps=3][--budget=$0.10]";
     assert_eq!(words, format!("[rehearse][r][-n][2]{options}{tail}"));
 
+    let faults = [command, ("REPLIES", "r"), ("FAULTS", "hang,limit")];
+    assert_eq!(run_step("Rehearse", &faults), (Some(0), format!("[rehearse][r][--faults=hang,limit]{tail}")));
+    let (_, words) = run_step("Rehearse", &[&faults[..], &[("SIZES", "2"), ("BUDGET", "1usd")]].concat());
+    assert_eq!(
+        words,
+        format!("[rehearse][r][-n][2][--faults=hang,limit]{tail}[rehearse][r][-n][2][--budget=1usd]{tail}")
+    );
+
     let (code, message) = run_step("Rehearse", &[command, ("REPLIES", ""), ("SIZES", "2,8"), ("ARGUMENTS", "")]);
     assert!(code == Some(2) && message.starts_with("::error"), "{message}");
 }

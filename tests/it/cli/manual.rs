@@ -86,7 +86,7 @@ fn follow_block(block: &str, folder: &Path) -> String {
             }
         }
         // tests/record/test_manual.py follows the blocks about the Python program.
-        "diff" if text.contains("ThreadPoolExecutor") => {}
+        "diff" if text.contains("ThreadPoolExecutor") || text.contains("urlopen") => {}
         "diff" => apply_diff(&folder.join("job.yaml"), text),
         _ => {}
     }

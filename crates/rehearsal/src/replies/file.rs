@@ -295,6 +295,11 @@ impl ReplyFile {
         self.header.runs.iter().enumerate().flat_map(|(run, Run { replies, .. })| vec![run; *replies]).collect()
     }
 
+    /// Returns the name of a reply's step. Format 1 has no steps, so all its replies share one name.
+    pub fn step_of(&self, reply: &Reply) -> &str {
+        self.header.steps.get(reply.place.step).map_or("step 1", |step| &step.name)
+    }
+
     pub fn salt(&self) -> &str {
         &self.header.salt
     }

@@ -20,7 +20,7 @@ pub(super) fn short_digest(salt: &str, value: &impl serde::Serialize) -> u16 {
 }
 
 /// The FNV-1a hash of a word. It has no salt, so only a digest of a whole list of these may be stored.
-pub(super) fn word_hash(word: &str) -> u32 {
+pub(crate) fn word_hash(word: &str) -> u32 {
     let hash = word.bytes().fold(FNV_OFFSET, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(FNV_PRIME));
     mix(hash, 0) as u32
 }

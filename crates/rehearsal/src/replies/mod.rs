@@ -13,6 +13,7 @@
 //! | enforce rate limits | `limiter`, `dialect` |
 //! | follow the prompt cache | `prompt_cache`, `cache_habits` |
 //! | fit a reply to its call: tokens, ids, history and the times of events | `playback`, `size`, `tokens`, `ids`, `chains`, `pace` |
+//! | make a call go wrong | `faults` |
 //! | decide on the answer to a call | `provider` |
 //! | note what the program has asked for | `conduct` |
 //! | keep and choose the replies of tools | `tools` |
@@ -25,6 +26,7 @@ mod conduct;
 mod dialect;
 mod errors;
 mod exchange;
+mod faults;
 mod file;
 mod first_format;
 mod forced_tool;
@@ -55,10 +57,15 @@ mod unanswered;
 
 pub(crate) use self::conduct::Conduct;
 pub use self::exchange::{Exchange, ReplyCollector};
+pub use self::faults::{
+    Answer, CallId, CallLog, Delivery, Fault, FaultKind, Injector, LIMIT_SECONDS, LoggedCall, Refusal, Trial,
+};
 pub use self::file::{ReplyFile, ReplyFileError, Run, starts_replies};
+pub(crate) use self::hash::word_hash;
 pub use self::limiter::TypedLimits;
 pub use self::mismatch::{Difference, Mismatch};
 pub use self::order::RequestOrder;
+pub(crate) use self::order::is_date_or_id;
 pub use self::pace::Piece;
 pub use self::playback::{Fit, Playback};
 pub use self::provider::{Decision, Provider, RunConditions};

@@ -38,7 +38,7 @@ impl RequestOrder {
 }
 
 /// Returns the words without dates and ids. Each number starts with its length, so that 9 comes before 10.
-fn sort_key(text: &str) -> Vec<u8> {
+pub(super) fn sort_key(text: &str) -> Vec<u8> {
     let mut key = Vec::with_capacity(text.len());
     for word in text.as_bytes().split(|&byte| !is_in_word(byte)) {
         let word = word.strip_suffix(b".").or(word.strip_suffix(b":")).unwrap_or(word);
@@ -60,7 +60,7 @@ fn is_in_word(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || !byte.is_ascii() || matches!(byte, b'-' | b':' | b'.' | b'_')
 }
 
-fn is_date_or_id(word: &[u8]) -> bool {
+pub(crate) fn is_date_or_id(word: &[u8]) -> bool {
     let digits = word.iter().filter(|byte| byte.is_ascii_digit()).count();
     if digits == word.len() {
         return digits >= ID_DIGITS;

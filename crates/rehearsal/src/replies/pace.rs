@@ -84,7 +84,7 @@ impl Pace {
 
 /// Returns the position after each event. A server-sent event ends with an empty line. In any other body, each line
 /// counts as an event.
-fn event_ends(body: &str) -> Vec<usize> {
+pub(super) fn event_ends(body: &str) -> Vec<usize> {
     let is_server_sent = body.lines().any(|line| line.starts_with("data:")) && body.lines().any(str::is_empty);
     let mut ends = Vec::new();
     let mut position = 0;

@@ -24,6 +24,8 @@ pub struct Fit {
     pub(super) reused_in: Option<usize>,
     /// The conversation, including this reply.
     pub(super) history: History,
+    /// In a trial, the position of the call in the log.
+    pub(super) logged: Option<usize>,
 }
 
 /// A reply that is ready to be sent.

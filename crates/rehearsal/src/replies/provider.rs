@@ -7,6 +7,7 @@ use super::chains::{Chains, History};
 use super::chooser::Chooser;
 use super::conduct::{Conduct, Observer};
 use super::dialect::Dialect;
+use super::faults::{Delivery, Effect, Injector, Refusal, Trial};
 use super::file::{ReplyFile, Run};
 use super::limiter::{Demand, Limiter, TypedLimits};
 use super::mismatch::Mismatch;
@@ -19,6 +20,8 @@ use crate::recorder::{RehearsedSteps, ReplyMatch};
 
 /// A program that makes this many times the recorded calls is probably in a loop that no recorded reply ends.
 const MAX_CALLS_PER_REPLY: usize = 100;
+/// A damaged copy of a reply gets its ids from this number, which no other call has.
+const DAMAGED_COPY: usize = 1 << 29;
 
 /// The answer to a call. The headers state the rate limits.
 #[derive(Debug)]
@@ -35,6 +38,13 @@ pub enum Decision {
         body: String,
         headers: Vec<(String, String)>,
     },
+    /// A fault refuses the call at this time of the run.
+    Refused {
+        refusal: Refusal,
+        at_s: f64,
+    },
+    /// A fault leaves the call without an answer.
+    Ignored,
     NoReply(Mismatch),
     /// The program has made more than `limit` calls.
     TooManyCalls {
@@ -54,16 +64,21 @@ pub struct RunConditions {
     pub seed: u64,
     /// In these steps, each reply goes to another call of its turn.
     pub swapped_steps: BTreeSet<usize>,
+    pub trial: Option<Trial>,
 }
 
 impl RunConditions {
     pub fn as_recorded(size: u32) -> RunConditions {
-        RunConditions { size, limits: None, call_time: 1.0, seed: 0, swapped_steps: BTreeSet::new() }
+        RunConditions { size, limits: None, call_time: 1.0, seed: 0, swapped_steps: BTreeSet::new(), trial: None }
     }
 
-    /// Returns true if the provider is faster, slower or otherwise limited than the recorded one.
+    pub fn has_fault(&self) -> bool {
+        self.trial.as_ref().is_some_and(|trial| trial.fault.is_some())
+    }
+
+    /// Returns true if the provider is faster, slower, otherwise limited or less reliable than the recorded one.
     pub fn changes_provider(&self) -> bool {
-        self.limits.is_some() || (self.call_time - 1.0).abs() > f64::EPSILON
+        self.has_fault() || self.limits.is_some() || (self.call_time - 1.0).abs() > f64::EPSILON
     }
 }
 
@@ -87,6 +102,8 @@ pub struct Provider {
     start_date_s: f64,
     answered: usize,
     planned_s: f64,
+    /// Only a trial has one.
+    pub injector: Option<Injector>,
 }
 
 impl Provider {
@@ -107,6 +124,7 @@ impl Provider {
             start_date_s: 0.0,
             answered: 0,
             planned_s: 0.0,
+            injector: conditions.trial.as_ref().map(|trial| Injector::new(trial.fault.clone(), conditions.call_time)),
         }
     }
 
@@ -140,7 +158,23 @@ impl Provider {
         let reply = &file.replies[choice.reply()];
         let input_tokens = self.rates.input_tokens(reply, request);
         let cache_use = self.cache_habits.other_use(reply, self.cache.known_bytes(&request.prefixes, now_s));
+        let history = History { turn: request.turn, tokens: input_tokens.saturating_add(reply.output_tokens) };
+        let mut fit = Fit { input_tokens, cache_use, reused_in: None, history, logged: None };
         let mut headers = Vec::new();
+
+        // A faulty attempt uses up no reply, so its retry gets the recorded one.
+        let passed = match self.injector.as_mut().map(|injector| injector.see(file, request, choice.reply(), now_s)) {
+            None => None,
+            Some(Effect::Pass(call)) => Some(call),
+            Some(Effect::Refuse { refusal, at_s }) => return Decision::Refused { refusal, at_s },
+            Some(Effect::Ignore) => return Decision::Ignored,
+            Some(Effect::Stop { refusals }) => return Decision::TooManyCalls { limit: refusals },
+            Some(Effect::Damage(logged)) => {
+                let fit = Fit { reused_in: Some(DAMAGED_COPY), logged: Some(logged), ..fit };
+                return Decision::Reply { position: choice.reply(), matched: choice.matched(), fit, headers };
+            }
+        };
+
         if let Some(limiter) = self.typed.as_mut().or_else(|| self.stated.get_mut(&reply.model)) {
             let demand = Demand {
                 model: &reply.model,
@@ -162,12 +196,8 @@ impl Provider {
             self.cache.add(&request.prefixes, now_s + reply.first_byte_s * self.call_time);
         }
         let was_used = std::mem::replace(&mut self.is_used[choice.reply()], true);
-        let fit = Fit {
-            input_tokens,
-            cache_use,
-            reused_in: was_used.then_some(self.answered),
-            history: History { turn: request.turn, tokens: input_tokens.saturating_add(reply.output_tokens) },
-        };
+        fit.reused_in = was_used.then_some(self.answered);
+        fit.logged = self.injector.as_mut().zip(passed).map(|(injector, call)| injector.log_reply(call));
         self.chooser.count_use(file, &choice);
         let seconds = now_s..now_s + reply.duration_s * self.call_time;
         self.observer.add(file.salt(), &self.recorded, (request, reply), input_tokens, seconds);
@@ -182,6 +212,12 @@ impl Provider {
         if let Some(id) = &playback.id {
             self.chains.add(&request.link, id, fit.history);
         }
+    }
+
+    /// Applies the fault of a trial to a reply, and returns how to send it.
+    pub fn deliver(&mut self, fit: Fit, playback: &mut Playback) -> Delivery {
+        let logged = self.injector.as_mut().zip(fit.logged);
+        logged.map_or(Delivery::Normal, |(injector, position)| injector.deliver(position, &mut playback.pieces))
     }
 
     /// Returns the recorded step that each group of calls has taken.

@@ -13,6 +13,7 @@ use super::combination::Combination;
 use super::distrust::Distrust;
 use super::environment;
 use super::events::{News, Outcome, Remark, late_replies};
+use super::observation::Observer;
 use super::process::{self, Process};
 use super::process_tree::ProcessTree;
 use super::proxy::Proxy;
@@ -20,7 +21,7 @@ use super::settings::Shared;
 use super::timekeeper::ClockRemark;
 use super::working_copy::WorkingCopy;
 use crate::calls::ClockKind;
-use crate::clock::{Clock, Contact, Findings, Judge, Jumps, QuietLimit, Setup};
+use crate::clock::{Clock, Contact, Findings, Judge, Jumps, Setup};
 use crate::launch::command::{self, RunClock};
 use crate::launch::{HookFolder, LaunchError, private_folder};
 use crate::recorder::{RecordedProgram, RunLabel};
@@ -97,6 +98,7 @@ struct Execution {
     code: Option<i32>,
     label: RunLabel,
     findings: Findings,
+    observer: Option<Observer>,
 }
 
 impl Job<'_> {
@@ -229,6 +231,8 @@ impl Job<'_> {
             unix => sandbox.processes.writable = writable,
             _ => drop(writable),
         }
+        let trial = self.combination.conditions.trial.as_ref();
+        let observer = trial.map(|trial| Observer::new(trial, &command, hooks.path()));
         let setup = Setup {
             clock: stand_in.clock().clone(),
             jumps,
@@ -237,14 +241,15 @@ impl Job<'_> {
             refusing_port: sandbox.proxy.refusing_port(),
             call_seconds: self.shared.settings.replies.index.mean_call_seconds()
                 * self.combination.conditions.call_time,
-            quiet_limit: QuietLimit::default(),
+            quiet_limit: observer.as_ref().map_or_default(Observer::quiet_limit),
             orphans: sandbox.processes.orphans(),
         };
         let mut judge = Judge::new(setup).map_err(|error| LaunchError::Io { path: hooks.path().to_owned(), error })?;
 
         let program = PathBuf::from(command.get_program());
         let show_line = |line: &str| (self.report)(News::Output(line.to_owned()));
-        let mut process = Process::start(&show_line, command, &mut sandbox.processes)
+        let transcript = observer.as_ref().map(|observer| &observer.transcript);
+        let mut process = Process::start(&show_line, command, &mut sandbox.processes, transcript)
             .map_err(|error| LaunchError::CannotStart { program: program.clone(), error })?;
         judge.watch(process.id).map_err(|error| LaunchError::Io { path: program.clone(), error })?;
 
@@ -254,20 +259,22 @@ impl Job<'_> {
             if reported_calls.replace(calls) != calls {
                 (self.report)(News::Answered(calls));
             }
-            let is_worthless = judge.must_stop() || (self.company == Company::SideBySide && judge.is_inexact());
+            let is_overdue = observer.as_ref().is_some_and(|observer| observer.exceeded_limit().is_some());
+            let is_worthless =
+                is_overdue || judge.must_stop() || (self.company == Company::SideBySide && judge.is_inexact());
             is_worthless || stand_in.stop().is_some() || sandbox.proxy.has_refused_model() || self.is_interrupted()
         });
         let code = code.map_err(|error| LaunchError::Io { path: program, error })?;
 
         let findings = judge.finish();
         let label = label(stopwatch.stop(Some(self.combination.size())), jumps, &findings);
-        Ok(Execution { hooks, stand_in, last_lines: process.into_last_lines(), code, label, findings })
+        Ok(Execution { hooks, stand_in, last_lines: process.into_last_lines(), code, label, findings, observer })
     }
 
     fn judge(&self, program: Execution, mut calls: RecordedProgram, attempt: &mut Attempt) -> Outcome {
         let file = &self.shared.settings.replies.index;
         let size = self.combination.size();
-        let Execution { stand_in, last_lines, code, mut label, findings, .. } = program;
+        let Execution { stand_in, last_lines, code, mut label, findings, observer, .. } = program;
         label.recorded_peak = file.peak_of_other_sizes(size);
         label.program = Some(self.shared.settings.program);
         calls.label = Some(label);
@@ -307,6 +314,13 @@ impl Job<'_> {
                 Some(Distrust::ProgramFailed { code, last_lines, rate_limited: calls.rate_limited() })
             }
         };
+        if let Some((observer, log)) = observer.zip(stand_in.call_log())
+            && let Some(ending) = observer.ending(code, distrust.as_ref(), &log)
+        {
+            let observation = observer.finish(ending, attempt.findings.seconds, log);
+            attempt.remarks.push(Remark::Observed(Box::new(observation)));
+            return Outcome::Finished(Box::new(calls));
+        }
         distrust.map_or_else(|| Outcome::Finished(Box::new(calls)), Outcome::Distrusted)
     }
 }

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use super::combination::Combination;
 use super::distrust::Distrust;
+use super::observation::Observation;
 use super::proxy::Refusals;
 use super::timekeeper::ClockRemark;
 use crate::recorder::{Difference, HookReport, RecordedProgram};
@@ -65,6 +66,8 @@ pub enum Remark {
     RefusedWrites(BTreeSet<PathBuf>),
     /// The second run of a verification has given other calls, or no result.
     NotRepeated(Option<Difference>),
+    /// Each finished trial has one. Under a fault, a run that fails or stalls counts as finished.
+    Observed(Box<Observation>),
 }
 
 /// Compares the summed times of the calls with those that the stand-in had planned.

@@ -10,6 +10,7 @@
 //! | protect the user's files | `working_copy` |
 //! | keep the program from the provider | `environment`, `proxy`, `providers` |
 //! | read its output, and end its processes | `process`, `process_tree` |
+//! | keep its output and its files for a search for weaknesses | `observation` |
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "processes need files, clocks and threads")]
 
@@ -19,6 +20,7 @@ mod distrust;
 mod environment;
 mod events;
 mod finished_runs;
+mod observation;
 mod process;
 mod process_tree;
 mod providers;
@@ -34,6 +36,7 @@ pub use self::combination::{Combination, SIZE};
 pub use self::distrust::Distrust;
 pub use self::events::{Event, News, Outcome, Remark, Run};
 pub use self::finished_runs::FinishedRuns;
+pub use self::observation::{ChangedFile, Ending, Observation};
 pub use self::providers::{is_token_server, may_be_tool};
 pub use self::proxy::{Refusals, Routes, UnsupportedProxy};
 pub use self::schedule::Rehearsal;

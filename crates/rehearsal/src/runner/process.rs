@@ -1,9 +1,10 @@
-//! Runs a command without a terminal, and keeps the last lines of its output.
+//! Runs a command without a terminal, and keeps the last lines of its output, or all of it.
 
 use std::collections::VecDeque;
-use std::io::{BufRead, BufReader, PipeReader, Read, Result as IoResult};
+use std::io::{BufRead, BufReader, PipeReader, PipeWriter, Read, Result as IoResult};
 use std::process::Command;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use super::process_tree::ProcessTree;
@@ -17,6 +18,28 @@ const KEPT_LINES: usize = 12;
 const MAX_LINE_BYTES: u64 = 2000;
 /// The program waits if this many of its lines have not been read.
 const MAX_WAITING_LINES: usize = 4096;
+/// A transcript keeps this much of each stream.
+pub(super) const MAX_KEPT_BYTES: usize = 16 << 20;
+/// Once all processes have ended, a transcript waits at most this long for the rest of their output.
+const TIME_TO_COMPLETE: Duration = Duration::from_secs(5);
+
+type KeptBytes = Arc<Mutex<Vec<u8>>>;
+
+/// The standard output and the standard error of a command.
+#[derive(Default)]
+pub(super) struct Transcript([KeptBytes; 2]);
+
+impl Transcript {
+    pub(super) fn texts(&self) -> [String; 2] {
+        // The thread that reads a stream shares its bytes until the stream ends.
+        let started = Instant::now();
+        while self.0.iter().any(|bytes| Arc::strong_count(bytes) > 1) && started.elapsed() < TIME_TO_COMPLETE {
+            std::thread::sleep(EXIT_POLL_INTERVAL);
+        }
+        let streams = self.0.each_ref();
+        streams.map(|bytes| String::from_utf8_lossy(&bytes.lock().unwrap_or_else(PoisonError::into_inner)).into_owned())
+    }
+}
 
 pub(super) struct Process<'a> {
     pub(super) id: u32,
@@ -30,12 +53,18 @@ impl<'a> Process<'a> {
         show_line: &'a dyn Fn(&str),
         mut command: Command,
         tree: &mut ProcessTree,
+        transcript: Option<&Transcript>,
     ) -> IoResult<Process<'a>> {
-        let (reader, writer) = std::io::pipe()?;
         let (sender, lines) = sync_channel(MAX_WAITING_LINES);
-        std::thread::Builder::new().spawn(move || send_lines(reader, &sender))?;
+        let pipes = if let Some(Transcript([out, error])) = transcript {
+            [read_pipe(sender.clone(), Some(Arc::clone(out)))?, read_pipe(sender, Some(Arc::clone(error)))?]
+        } else {
+            // One pipe keeps the lines of both streams in their order.
+            let pipe = read_pipe(sender, None)?;
+            [pipe.try_clone()?, pipe]
+        };
 
-        let id = tree.spawn(&mut command, [writer.try_clone()?, writer])?;
+        let id = tree.spawn(&mut command, pipes)?;
         Ok(Process { id, show_line, lines, last_lines: VecDeque::new() })
     }
 
@@ -81,10 +110,22 @@ impl<'a> Process<'a> {
     }
 }
 
-fn send_lines(output: PipeReader, sender: &SyncSender<String>) {
+/// Returns a pipe whose lines a thread reads.
+fn read_pipe(sender: SyncSender<String>, kept: Option<KeptBytes>) -> IoResult<PipeWriter> {
+    let (reader, writer) = std::io::pipe()?;
+    std::thread::Builder::new().spawn(move || send_lines(reader, &sender, kept.as_deref()))?;
+    Ok(writer)
+}
+
+fn send_lines(output: PipeReader, sender: &SyncSender<String>, kept: Option<&Mutex<Vec<u8>>>) {
     let mut reader = BufReader::new(output);
     let mut line = Vec::new();
     while reader.by_ref().take(MAX_LINE_BYTES).read_until(b'\n', &mut line).is_ok_and(|count| count > 0) {
+        if let Some(Ok(mut kept)) = kept.map(Mutex::lock)
+            && kept.len() < MAX_KEPT_BYTES
+        {
+            kept.extend_from_slice(&line);
+        }
         // A process that outlives the command can keep writing.
         let _ = sender.send(String::from_utf8_lossy(&line).trim_end().to_owned());
         line.clear();

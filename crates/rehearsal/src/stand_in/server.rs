@@ -1,7 +1,7 @@
 //! The server that stands in for the provider during one run. `replies` decides what it answers.
 
 use std::fs::File;
-use std::io::{BufReader, Read, Result as IoResult, Seek, SeekFrom, Write};
+use std::io::{BufReader, ErrorKind, Read, Result as IoResult, Seek, SeekFrom, Write};
 use std::net::TcpStream;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -14,8 +14,13 @@ use super::wire::{self, Response};
 use crate::calls::UsageReader;
 use crate::clock::Clock;
 use crate::recorder::{Frame, RehearsedSteps};
-use crate::replies::{Conduct, Decision, Fit, Mismatch, Playback, Provider, ReplyFile, Request, Run, RunConditions};
+use crate::replies::{
+    CallLog, Conduct, Decision, Delivery, Fit, Injector, Mismatch, Playback, Provider, Refusal, ReplyFile, Request,
+    Run, RunConditions,
+};
 
+/// Calls that a program starts together arrive within this time, even under the real clock.
+const SETTLING_SECONDS: f64 = 0.05;
 /// The hooks put this in the place of the call path if a request is for a tool.
 const TOOL: &str = "tool";
 
@@ -108,6 +113,11 @@ impl StandIn {
         self.state.provider().repeated_run(&self.state.replies.index)
     }
 
+    /// Only a trial has a log.
+    pub fn call_log(&self) -> Option<CallLog> {
+        self.state.provider().injector.as_ref().map(|injector| injector.log().clone())
+    }
+
     pub fn stop(&self) -> Option<Stop> {
         self.state.first_stop.get().cloned()
     }
@@ -182,6 +192,14 @@ impl State {
                 self.clock.sleep_until(arrived);
                 Response { status: 429, headers, body }.send(out)
             }
+            Decision::Refused { refusal: Refusal { status, headers, body }, at_s } => {
+                self.clock.sleep_until(at_s);
+                Response { status, headers, body }.send(out)
+            }
+            Decision::Ignored => {
+                self.clock.sleep_until(f64::INFINITY);
+                Err(ErrorKind::TimedOut.into())
+            }
             Decision::NoReply(mismatch) => self.fail(Stop::NoReply(mismatch), out),
             Decision::TooManyCalls { limit } => self.fail(Stop::TooManyCalls { limit }, out),
         }
@@ -199,14 +217,30 @@ impl State {
     ) -> IoResult<()> {
         let reply = &self.replies.index.replies()[position];
         let line = self.replies.read(&reply.line).unwrap_or_default();
-        let Some(playback) = Playback::new(reply, &line, request, fit, headers, self.replies.read_usage) else {
+        let Some(mut playback) = Playback::new(reply, &line, request, fit, headers, self.replies.read_usage) else {
             return self.fail(Stop::FileChanged, out);
         };
         self.provider().remember(request, fit, &playback);
+        let delivery = self.provider().deliver(fit, &mut playback);
+        if delivery == Delivery::Late {
+            self.wait_for_other_replies();
+        }
 
         let response = Response { status: reply.status, headers: playback.headers, body: String::new() };
-        response
-            .send_in_pieces(playback.pieces, out, &|seconds| self.clock.sleep_until(arrived + seconds * self.call_time))
+        let wait_until = &|seconds| self.clock.sleep_until(arrived + seconds * self.call_time);
+        if delivery == Delivery::Dropped {
+            return response.send_without_end(&playback.pieces, out, wait_until);
+        }
+        response.send_in_pieces(playback.pieces, out, wait_until)
+    }
+
+    fn wait_for_other_replies(&self) {
+        // The other requests of this instant must be decided first.
+        self.clock.sleep_until(self.clock.now() + SETTLING_SECONDS);
+        loop {
+            let Some(deadline) = self.provider().injector.as_mut().and_then(Injector::delay) else { return };
+            self.clock.sleep_until(deadline);
+        }
     }
 
     fn fail(&self, stop: Stop, out: &mut dyn Write) -> IoResult<()> {

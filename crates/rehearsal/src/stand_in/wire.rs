@@ -1,7 +1,7 @@
 //! Reads requests and writes responses in HTTP/1.1, as far as the clients of models need it.
 
 use std::fmt::Write as _;
-use std::io::{BufRead, Read, Result as IoResult, Write};
+use std::io::{BufRead, ErrorKind, Read, Result as IoResult, Write};
 
 use httparse::Status;
 
@@ -97,12 +97,21 @@ impl Response {
             wait_until(whole.at_s);
             return Response { body: std::mem::take(&mut whole.text), ..self }.send(out);
         }
+        self.send_chunks(&pieces, "0\r\n\r\n", out, wait_until)
+    }
 
+    /// Like [`Response::send_in_pieces`], but always returns an error, so that the connection is closed in the body.
+    pub fn send_without_end(&self, pieces: &[Piece], out: &mut dyn Write, wait_until: &dyn Fn(f64)) -> IoResult<()> {
+        self.send_chunks(pieces, "", out, wait_until)?;
+        Err(ErrorKind::ConnectionAborted.into())
+    }
+
+    fn send_chunks(&self, pieces: &[Piece], end: &str, out: &mut dyn Write, wait_until: &dyn Fn(f64)) -> IoResult<()> {
         let mut text = self.head("transfer-encoding: chunked");
-        for (number, piece) in (1..).zip(&pieces) {
+        for (number, piece) in (1..).zip(pieces) {
             text.push_str(&chunk(&piece.text));
             if number == pieces.len() {
-                text.push_str("0\r\n\r\n");
+                text.push_str(end);
             }
             wait_until(piece.at_s);
             out.write_all(std::mem::take(&mut text).as_bytes())?;

@@ -23,7 +23,7 @@ const RATE_LIMIT: &str = "rate_limit";
 /// A factor outside this range is more likely a mistake than a model.
 const CALL_TIME_FACTORS: std::ops::RangeInclusive<f64> = 0.001..=1000.0;
 
-#[derive(Debug, clap::Args)]
+#[derive(Clone, Debug, clap::Args)]
 #[command(next_help_heading = "What to vary")]
 pub(super) struct GridArgs {
     /// The sizes, such as 2,4,8 or 1..32 [default: the command runs as it is]
@@ -132,6 +132,10 @@ fn parse_limits(text: &str) -> Result<TypedLimits, String> {
 impl GridArgs {
     pub(super) fn has_sizes(&self) -> bool {
         self.sizes.is_some()
+    }
+
+    pub(super) fn at_size(&self, size: u32) -> GridArgs {
+        GridArgs { sizes: Some(Sizes(vec![size])), ..self.clone() }
     }
 
     /// A command that runs as it is counts as size 1.

@@ -8,9 +8,11 @@
 //! | show their progress, and collect their results | `listener`, `output` |
 //! | say why a run has no result | `distrust`, `no_reply`, `steering` |
 //! | word the other remarks | `clock`, `remarks` |
+//! | search for weaknesses instead, with `--faults` | `faults` |
 
 mod clock;
 mod distrust;
+mod faults;
 mod grid;
 mod listener;
 mod no_reply;
@@ -26,6 +28,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
 use self::clock::ClockChoice;
+use self::faults::FaultArgs;
 use self::grid::GridArgs;
 use self::listener::Listener;
 use self::output::Output;
@@ -102,6 +105,8 @@ pub(in crate::cli) struct RehearseCommand {
     words: Vec<OsString>,
     #[command(flatten)]
     grid: GridArgs,
+    #[command(flatten)]
+    faults: FaultArgs,
 }
 
 impl RehearseCommand {
@@ -137,6 +142,7 @@ Examples:
   brooks record --replies team.replies -- python team.py 4
   brooks rehearse team.replies -n 2,4,8 -- python team.py {n\x1b[0m}
   brooks rehearse team.replies -n 1..32 --axis rounds=1,2,4 -- python team.py {n\x1b[0m} {rounds}
+  brooks rehearse team.replies --faults all -- python team.py 4
 
 The program really runs, and its tools act. -v shows its output. On Linux, its
 clock skips the waits, and one seed gives one result.
@@ -144,6 +150,9 @@ It runs in a copy of the working folder, with dummy keys. Its model calls are
 redirected, and other connections beyond this machine are refused.";
 
 pub(in crate::cli) fn rehearse(console: &Console, args: &RehearseCommand) -> CommandResult {
+    if let Some(selection) = args.faults.selection() {
+        return faults::search(console, args, &selection);
+    }
     let mut output = Output::claim(&args.output)?;
     let result = rehearse_to(console, args, &mut output);
     if let Some(path) = output.moved_rehearsal() {

@@ -24,7 +24,7 @@ pub(super) fn notes(run: &Combination, remark: &Remark) -> Vec<Note> {
             note_on_refusals(run, refusals, *has_escaped).into_iter().collect()
         }
         Remark::RefusedWrites(paths) => vec![Note::warning("rehearsal", describe_writes(paths))],
-        Remark::NotRepeated(_) => Vec::new(),
+        Remark::NotRepeated(_) | Remark::Observed(_) => Vec::new(),
     }
 }
 

@@ -57,6 +57,10 @@ pub enum Sign {
 
 /// Takes the result from a finished run that shows a sign, and otherwise notes which recorded size it rests on.
 pub(super) fn judge(job: &Job<'_>, attempt: &mut Attempt) -> Result<(), LaunchError> {
+    // A fault changes the calls on purpose, and its clean run has been examined.
+    if job.combination.conditions.has_fault() {
+        return Ok(());
+    }
     let Outcome::Finished(calls) = &mut attempt.outcome else { return Ok(()) };
     match examine(job, &attempt.conduct) {
         Ok(recorded_size) => calls.label.iter_mut().for_each(|label| label.recorded_size = recorded_size),
