@@ -6,6 +6,7 @@ pub(crate) mod args;
 mod atomic_file;
 mod bindings;
 mod choosing;
+mod claim;
 mod command_line;
 mod exit_code;
 mod help;

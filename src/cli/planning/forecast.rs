@@ -12,6 +12,7 @@ use crate::cli::input::prices;
 use crate::cli::input::{self, Input, InputKind, PlanFlags};
 use crate::cli::planning::git_history;
 use crate::cli::recordings::calibrate::sessions;
+use crate::cli::claim::saved_scenario::SealedScenario;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, repeat, shell_os_word};
 use crate::cli::threads::on_threads;
 use crate::commands::Job;
@@ -439,14 +440,15 @@ fn write_files(console: &Console, args: &ForecastArgs, forecast: &Forecast, comm
     if let Some(path) = &args.save
         && let Some(yaml) = forecast.to_yaml()
     {
-        if yaml.len() > MAX_BYTES {
+        let scenario = SealedScenario::new(&yaml, None);
+        if scenario.bytes() > MAX_BYTES {
             return Err(Failure::Usage(format!(
                 "--save: not written, because the scenario has {} bytes and at most {MAX_BYTES} can be read back; \
                  give the plan itself to the other commands, or name it as workload.file in a scenario",
-                yaml.len()
+                scenario.bytes()
             )));
         }
-        console.write(path, yaml.as_bytes())?;
+        scenario.write(console, path)?;
         let has_goal = args.deadline.is_some() || args.budget.is_some() || args.value_of_time.is_some();
         if has_goal {
             console.note("--deadline, --budget and --value-of-time are not saved; pass them again with the scenario");

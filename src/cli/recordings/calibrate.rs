@@ -11,7 +11,8 @@ use clap::ArgMatches;
 use clap::parser::ValueSource;
 
 use crate::cli::args::{CalibrateArgs, CalibrateMethod, TraceArgs};
-use crate::cli::input::{regular_file, traces};
+use crate::cli::claim::{Output, claim};
+use crate::cli::input::traces;
 use crate::cli::recordings::{calibrate_summary, lone_durations};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::engine::Time;
@@ -37,22 +38,8 @@ fn is_typed(matches: &ArgMatches, option: &str) -> bool {
     matches.subcommand().and_then(|(_, arguments)| arguments.value_source(option)) == Some(ValueSource::CommandLine)
 }
 
-/// Fails if the profile would replace a file of another kind, such as a recording. Every profile states its origin.
-fn refuse_other_file(path: &Path) -> CommandResult {
-    if !path.is_file() {
-        return Ok(());
-    }
-    let bytes = regular_file::peek(path).and_then(regular_file::read_all);
-    let bytes = bytes.map_err(|error| Failure::Io { path: path.to_owned(), error })?;
-    let is_profile = bytes.split(|byte| *byte == b'\n').any(|line| line.starts_with(b"origin:"));
-    if is_profile || bytes.trim_ascii().is_empty() {
-        return Ok(());
-    }
-    Err(Failure::Usage(format!("{} exists and is not a learned profile; choose another file with -o", path.display())))
-}
-
 pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches: &ArgMatches) -> CommandResult {
-    refuse_other_file(&args.output)?;
+    claim(&args.output, Output::Profile)?;
     if args.summary {
         return calibrate_summary::calibrate(console, args);
     }

@@ -1,11 +1,13 @@
 //! `brooks import`: converts recorded runs to the trace format of brooks, and reports the quality of each field.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use crate::cli::args::ImportArgs;
 use crate::cli::atomic_file::{self, AtomicFile};
+use crate::cli::claim::imports::{Sources, first_trace_name};
+use crate::cli::claim::{self, claim};
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::problem::plural;
@@ -14,9 +16,10 @@ use crate::trace::{Trace, check, native};
 
 /// File names keep at most this many characters from the end of a trace's name.
 const MAX_NAME_CHARS: usize = 120;
+const ENDING: &str = ".steps.jsonl";
 
 pub(in crate::cli) fn import(console: &Console, args: &ImportArgs) -> CommandResult {
-    let mut out = args.output.as_deref().map(Output::new).transpose()?;
+    let mut out = args.output.as_deref().map(|path| Output::new(path, args)).transpose()?;
     let mut report = report::recordings::import::ImportReport::default();
     let outcome = traces::each(console, &args.trace_args(), |trace| {
         for (agent, calls) in check::overlapping_calls(&trace) {
@@ -28,6 +31,9 @@ pub(in crate::cli) fn import(console: &Console, args: &ImportArgs) -> CommandRes
             None => Ok(()),
         }
     })?;
+    if let Some(Output::File { path, sources, .. }) = &out {
+        claim(path, claim::Output::Import(sources))?;
+    }
     report.skipped = outcome.bad;
     report.problems = outcome.skipped;
     print_formats(console, &outcome.formats);
@@ -59,8 +65,17 @@ fn print_formats(console: &Console, formats: &[String]) {
 
 /// Output of traces: one file for all, or a folder with one file per trace.
 enum Output {
-    File { path: PathBuf, writer: Writer },
-    Folder { path: PathBuf, names: Names },
+    File {
+        path: PathBuf,
+        writer: Writer,
+        sources: Sources,
+    },
+    Folder {
+        path: PathBuf,
+        names: Names,
+        /// The files of an earlier import of the same logs that have not been replaced yet.
+        outdated: BTreeSet<PathBuf>,
+    },
 }
 
 /// The writer of a single output file, with or without compression.
@@ -70,9 +85,9 @@ enum Writer {
 }
 
 impl Output {
-    fn new(path: &Path) -> Result<Output, Failure> {
+    fn new(path: &Path, args: &ImportArgs) -> Result<Output, Failure> {
         let name = path.to_string_lossy();
-        if name.ends_with(".steps.jsonl") || name.ends_with(".steps.jsonl.zst") {
+        if is_trace_file(path) {
             let file = AtomicFile::create(path.to_owned())?;
             let writer = if name.ends_with(".zst") {
                 let encoder = zstd::stream::write::Encoder::new(file, 0).map_err(|error| io_failure(path, error))?;
@@ -80,7 +95,7 @@ impl Output {
             } else {
                 Writer::Plain(file)
             };
-            return Ok(Output::File { path: path.to_owned(), writer });
+            return Ok(Output::File { path: path.to_owned(), writer, sources: Sources::default() });
         }
 
         if path.extension().is_some() {
@@ -88,12 +103,14 @@ impl Output {
             return Err(Failure::Usage(format!("-o {name}: expected {expected}")));
         }
         std::fs::create_dir_all(path).map_err(|error| io_failure(path, error))?;
-        Ok(Output::Folder { path: path.to_owned(), names: Names::default() })
+        let outdated = claim_folder(path, args)?;
+        Ok(Output::Folder { path: path.to_owned(), names: Names::default(), outdated })
     }
 
     fn write(&mut self, trace: &Trace) -> CommandResult {
         match self {
-            Output::File { path, writer } => {
+            Output::File { path, writer, sources } => {
+                sources.add(trace);
                 let sink: &mut dyn Write = match writer {
                     Writer::Plain(writer) => writer,
                     Writer::Compressed(writer) => writer,
@@ -104,8 +121,9 @@ impl Output {
                         .map_err(|error| io_failure(path, error))?;
                 }
             }
-            Output::Folder { path, names } => {
-                let file = path.join(format!("{}.steps.jsonl", names.unique(&trace.header.trace)));
+            Output::Folder { path, names, outdated } => {
+                let file = path.join(format!("{}{ENDING}", names.unique(&trace.header.trace)));
+                outdated.remove(&file);
                 atomic_file::write(file, native::write(trace).as_bytes())?;
             }
         }
@@ -114,20 +132,61 @@ impl Output {
 
     fn finish(self, console: &Console) -> CommandResult {
         match self {
-            Output::File { path, writer } => {
+            Output::File { path, writer, .. } => {
                 let file = match writer {
                     Writer::Plain(file) => file,
                     Writer::Compressed(encoder) => encoder.finish().map_err(|error| io_failure(&path, error))?,
                 };
                 console.status(&format!("wrote {}", file.keep()?.display()));
             }
-            Output::Folder { path, names } => {
+            Output::Folder { path, names, outdated } => {
+                for file in outdated {
+                    std::fs::remove_file(&file).map_err(|error| io_failure(&file, error))?;
+                }
                 let traces = plural(names.written, "trace");
                 console.status(&format!("wrote {traces} to {}", path.display()));
             }
         }
         Ok(())
     }
+}
+
+fn is_trace_file(path: &Path) -> bool {
+    let name = path.to_string_lossy();
+    name.strip_suffix(".zst").unwrap_or(&name).ends_with(ENDING)
+}
+
+/// Fails if the folder holds traces of other logs, which would be replaced or mixed with the new ones. Returns the files
+/// that an earlier import of the same logs has written there.
+fn claim_folder(folder: &Path, args: &ImportArgs) -> Result<BTreeSet<PathBuf>, Failure> {
+    let entries = std::fs::read_dir(folder).map_err(|error| io_failure(folder, error))?;
+    let mut files: BTreeSet<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
+    files.retain(|file| file.is_file() && is_trace_file(file));
+    if files.is_empty() {
+        return Ok(files);
+    }
+
+    // Traces are written as they are read, so the logs are read once more to decide before the first write.
+    let mut sources = Sources::default();
+    traces::each(&Console::silent(), &args.trace_args(), |trace| {
+        sources.add(&trace);
+        Ok(())
+    })?;
+    for file in &files {
+        claim(file, claim::Output::Import(&sources))?;
+    }
+
+    // A file that the user has named stays.
+    files.retain(|file| is_named_after_its_trace(file));
+    Ok(files)
+}
+
+fn is_named_after_its_trace(file: &Path) -> bool {
+    let Some(trace) = first_trace_name(file) else { return false };
+    let name = file.file_name().unwrap_or_default().to_string_lossy();
+    let stem = name.strip_suffix(ENDING).unwrap_or(&name);
+    let Some(rest) = stem.strip_prefix(&safe_name(&trace)) else { return false };
+    rest.is_empty() || rest.strip_prefix('-').is_some_and(|number| number.parse::<usize>().is_ok())
 }
 
 fn io_failure(path: &Path, error: std::io::Error) -> Failure {
@@ -147,14 +206,7 @@ struct Names {
 impl Names {
     /// Returns a safe file name for a trace name; numbered if it is in use.
     fn unique(&mut self, trace: &str) -> String {
-        let excess = trace.chars().count().saturating_sub(MAX_NAME_CHARS);
-        let tail = trace.chars().skip(excess);
-        let name: String = tail.map(|c| if c.is_ascii_alphanumeric() || "-_.".contains(c) { c } else { '_' }).collect();
-        let name = match name.trim_matches(['.', '_']) {
-            "" => "trace",
-            name => name,
-        };
-
+        let name = &safe_name(trace);
         let mut number = self.taken.get(&name.to_lowercase()).copied().unwrap_or(1);
         while self.taken.contains_key(&numbered(name, number).to_lowercase()) {
             number += 1;
@@ -172,4 +224,15 @@ impl Names {
 /// Returns `name`, `name-2`, `name-3` and so on.
 fn numbered(name: &str, number: usize) -> String {
     if number == 1 { name.to_owned() } else { format!("{name}-{number}") }
+}
+
+/// Returns the end of a trace's name, with only characters that every file system accepts.
+fn safe_name(trace: &str) -> String {
+    let excess = trace.chars().count().saturating_sub(MAX_NAME_CHARS);
+    let tail = trace.chars().skip(excess);
+    let name: String = tail.map(|c| if c.is_ascii_alphanumeric() || "-_.".contains(c) { c } else { '_' }).collect();
+    match name.trim_matches(['.', '_']) {
+        "" => "trace".to_owned(),
+        name => name.to_owned(),
+    }
 }

@@ -9,6 +9,7 @@ pub(in crate::cli) mod series;
 use std::path::{Path, PathBuf};
 
 use crate::cli::args::Format;
+use crate::cli::claim::saved_scenario::SealedScenario;
 use crate::cli::input;
 use crate::cli::input::agent_flags;
 use crate::cli::input::recording::Recording;
@@ -68,10 +69,8 @@ fn save(console: &Console, args: &ReplayArgs, path: &Path) -> CommandResult {
                     counts as serial only the tasks that no other can overlap, not the longest chain";
         console.tell(Note::warning("saved-scenario", text));
     }
-    if let Some((name, contents)) = &saved.companion {
-        console.write(&path.with_file_name(name), contents)?;
-    }
-    console.write(path, saved.yaml.as_bytes())?;
+    let companion = saved.companion.as_ref().map(|(name, contents)| (name.as_str(), contents.as_slice()));
+    SealedScenario::new(&saved.yaml, companion).write(console, path)?;
 
     let name = path.display().to_string();
     if console.format == Format::Json {

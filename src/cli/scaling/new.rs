@@ -5,6 +5,7 @@ use std::path::Path;
 use brooks_scenarios::{STARTERS, Starter};
 
 use crate::cli::scaling::new_job::{self, NewArgs};
+use crate::cli::claim::{Output, claim};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
 use crate::problem::yaml;
 use crate::report::render::table::{Cell, Column, Table};
@@ -66,9 +67,7 @@ pub(in crate::cli) fn new(console: &Console, args: &NewArgs) -> CommandResult {
 
 /// Writes a scenario that is named after its file, which must not exist yet.
 fn create(console: &Console, path: &Path, text: &str) -> CommandResult {
-    if path.exists() {
-        return Err(Failure::Usage(format!("{} already exists; nothing was written", path.display())));
-    }
+    claim(path, Output::NewScenario)?;
     console.write(path, with_name_of_file(text, path).as_bytes())
 }
 

@@ -8,9 +8,10 @@ use serde_json::Value;
 
 use crate::cli::args::{Format, ReportArgs};
 use crate::cli::atomic_file;
+use crate::cli::claim::{Output, claim};
 use crate::cli::scaling::sweep::stored_origin;
 use crate::cli::stored::gather::gather;
-use crate::cli::stored::own_files::{self, PAGE};
+use crate::cli::stored::own_files::PAGE;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::stored::shard::ranges;
 use crate::cli::stored::{stored_notes, stored_scenario};
@@ -29,9 +30,8 @@ pub(in crate::cli) fn report(console: &Console, args: &ReportArgs) -> CommandRes
     }
 
     let gathered = gather(&args.folder)?;
-    if args.output.is_none() && output.exists() && !own_files::is_page(&output) {
-        let page = output.display();
-        return Err(Failure::Usage(format!("{page} exists, and brooks did not write it; name the page with -o")));
+    if args.output.is_none() {
+        claim(&output, Output::Page)?;
     }
     let plan = gathered.plan;
     if let Some(note) = plan.model_note() {

@@ -7,8 +7,10 @@ use crate::cli::input::regular_file;
 use crate::cli::stored::folder_lock::FolderLock;
 use crate::cli::stored::own_files::{self, ResultList};
 use crate::cli::stored::plan::PlanFile;
+use crate::cli::stored::shard::Shard;
 use crate::cli::stored::{editable_scenario, listing, stored_scenario};
 use crate::cli::terminal::console::{CommandResult, Failure};
+use crate::problem::one_line;
 
 /// What has to go from a folder before a sweep writes there.
 pub(in crate::cli) struct EarlierSweep {
@@ -24,7 +26,8 @@ impl EarlierSweep {
     ///
     /// # Errors
     ///
-    /// The sweep would replace a file that brooks did not write, or the points of an unfinished sweep.
+    /// The sweep would replace a file that brooks did not write, the points of an unfinished sweep, or a shard that
+    /// has not been merged.
     pub(in crate::cli) fn find(folder: &Path, plan: Option<&PlanFile>) -> Result<EarlierSweep, Failure> {
         let saved = PlanFile::read(folder)?;
         let mut earlier = EarlierSweep::results_in(folder, saved.as_ref());
@@ -34,10 +37,15 @@ impl EarlierSweep {
         for (shard, stored) in shards_in(folder)? {
             if is_other(&stored) {
                 earlier.add_scenario(folder, &stored, plan);
-                earlier.add_shard(shard, &stored)?;
+                earlier.add_shard(shard.clone(), &stored)?;
+                refuse_unmerged(&shard, &stored, saved.as_ref())?;
             }
         }
         if let Some(saved) = saved.filter(is_other) {
+            // A starting shard has already removed the shards that were merged.
+            if saved.shard != Shard::WHOLE {
+                refuse_unmerged(folder, &saved, None)?;
+            }
             earlier.add_scenario(folder, &saved, plan);
             earlier.add_points(folder, &saved)?;
         }
@@ -88,6 +96,19 @@ impl EarlierSweep {
         }
         Ok(())
     }
+}
+
+/// Fails if a shard is finished, unless it has been merged into the sweep `whole`.
+fn refuse_unmerged(shard: &Path, stored: &PlanFile, whole: Option<&PlanFile>) -> CommandResult {
+    let is_merged = whole.is_some_and(|whole| whole.complete && whole.differs(stored).is_none());
+    if is_merged || !stored.complete {
+        return Ok(());
+    }
+    Err(Failure::Usage(format!(
+        "{} is a finished shard of another sweep and has not been merged into its folder, so it is kept; merge or \
+         delete it, or choose another folder",
+        one_line(&shard.display().to_string())
+    )))
 }
 
 fn shards_in(folder: &Path) -> Result<Vec<(PathBuf, PlanFile)>, Failure> {

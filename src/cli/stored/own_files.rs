@@ -4,7 +4,7 @@
 //! is recognised. The page is recognised by its start instead, because `brooks report` writes it too.
 
 use std::collections::BTreeMap;
-use std::io::{BufRead as _, BufReader, Read as _};
+use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
 
 use base64::Engine as _;
@@ -12,11 +12,11 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 use sha2::{Digest as _, Sha256};
 
 use crate::cli::atomic_file::{self, UNFINISHED};
+use crate::cli::claim::{Output, may_replace};
 use crate::cli::input::regular_file;
 use crate::cli::stored::plan::PlanFile;
 use crate::cli::terminal::console::{CommandResult, Failure};
 use crate::problem::{listed, one_line};
-use crate::report::render::html::PAGE_START;
 
 /// The name of the page in the folder of a sweep.
 pub(in crate::cli) const PAGE: &str = "report.html";
@@ -94,19 +94,14 @@ pub(super) fn results(folder: &Path, saved: Option<&PlanFile>) -> Vec<PathBuf> {
             files.push(path);
         }
     }
-    if is_page(&folder.join(PAGE)) {
-        files.push(folder.join(PAGE));
+    let page = folder.join(PAGE);
+    if page.is_file() && may_replace(&page, Output::Page).unwrap_or(false) {
+        files.push(page);
     }
     if has_list(folder) {
         files.push(folder.join(LIST));
     }
     files
-}
-
-/// Returns true if brooks has written this page.
-pub(in crate::cli) fn is_page(path: &Path) -> bool {
-    let mut start = [0; PAGE_START.len()];
-    regular_file::peek(path).and_then(|mut file| file.read_exact(&mut start)).is_ok() && start == PAGE_START.as_bytes()
 }
 
 /// Returns true for the temporary file of something that a sweep writes.

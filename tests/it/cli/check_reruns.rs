@@ -112,6 +112,7 @@ fn scenario_that_names_a_recording_compares_its_tasks() {
         let folder = project(&[("job.yaml", &scenario)]);
         let log_run = |name: &str| {
             fs::write(folder.path().join("labels.csv"), log(name)).unwrap();
+            fs::write(folder.path().join("run.steps.jsonl"), "").unwrap();
             run(&folder, "import auto labels.csv -o run.steps.jsonl").done();
         };
 

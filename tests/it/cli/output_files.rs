@@ -108,6 +108,66 @@ fn check_and_accept_keep_files_that_are_not_baselines() {
     assert_eq!(fs::read_to_string(at("baselines/job.json")).unwrap(), "mine");
 }
 
+#[test]
+fn save_replaces_only_files_that_it_saved_and_nobody_edited() {
+    let folder = project();
+    let at = |name: &str| folder.path().join(name);
+    let run = |line: &str| brooks(line).within(&folder).run();
+
+    for (command, name) in [
+        ("forecast plan.md -r 10 --save a.yaml", "a.yaml"),
+        ("replay run.steps.jsonl --save b.yaml", "b.yaml"),
+        ("replay run.steps.jsonl --save c.yaml", "c.work.steps.jsonl"),
+    ] {
+        run(command).done();
+        run(&format!("{command} --seed 5")).done();
+
+        let edited = fs::read_to_string(at(name)).unwrap() + "# my edit\n";
+        fs::write(at(name), &edited).unwrap();
+        run(command).fails(2, &format!("{name} exists and may hold your edits"));
+        assert_eq!(fs::read_to_string(at(name)).unwrap(), edited);
+    }
+
+    run("replay run.steps.jsonl --save team.yaml").fails(2, "team.yaml exists");
+    assert!(!at("team.work.steps.jsonl").exists());
+}
+
+#[test]
+fn import_neither_replaces_nor_mixes_with_the_import_of_other_logs() {
+    let folder = TempDir::new().unwrap();
+    let run = |line: &str| brooks(line).within(&folder).run();
+    let write_log = |name: &str, model: &str| {
+        let log = format!("start,duration_s,model\n0,1.5,{model}\n2,1.25,{model}\n");
+        fs::write(folder.path().join(name), log).unwrap();
+    };
+
+    for output in ["imports", "one.steps.jsonl", "one.steps.jsonl.zst"] {
+        write_log("calls.csv", "monday");
+        for _ in 0..2 {
+            run(&format!("import auto calls.csv -o {output}")).done();
+        }
+
+        for name in ["calls.csv", "other.csv"] {
+            write_log(name, "tuesday");
+            run(&format!("import auto {name} -o {output}")).fails(2, "was not imported from these logs");
+        }
+        let kept = run(&format!("replay {output} --format json")).done();
+        assert!(kept.contains("monday") && !kept.contains("tuesday"), "{output}");
+    }
+}
+
+#[test]
+fn import_of_the_same_log_leaves_no_trace_of_an_earlier_reading() {
+    let folder = TempDir::new().unwrap();
+    let log = "start,duration_s,model,part\n0,1.5,m,a\n2,1.25,m,a\n4,1,m,b\n6,2,m,b\n";
+    fs::write(folder.path().join("calls.csv"), log).unwrap();
+
+    for (columns, files) in [("run=part", 2), ("agent=part", 1)] {
+        brooks(&format!("import auto calls.csv --columns {columns} -o out")).within(&folder).run().done();
+        assert_eq!(names(&folder.path().join("out")).len(), files, "{columns}");
+    }
+}
+
 #[cfg(unix)]
 mod unix {
     use std::os::unix::fs::{FileTypeExt, PermissionsExt, symlink};

@@ -140,3 +140,17 @@ fn an_edit_that_keeps_the_size_of_a_result_is_not_lost() {
 
     run(&folder, &format!("{SECOND} -o out")).fails(2, "brief.csv");
 }
+
+#[test]
+fn no_sweep_or_merge_removes_an_unmerged_shard() {
+    let folder = project(&[("run.jsonl", &REAL.log(&[2, 8]))]);
+    run_shards(&folder, FIRST, "out");
+    run_shards(&folder, SECOND, "shards");
+
+    let same_number = format!("{SECOND} --shard 1/2");
+    for command in [SECOND, &same_number, "merge shards", "sweep run.jsonl"] {
+        run(&folder, &format!("{command} -o out")).fails(2, "has not been merged");
+    }
+    run(&folder, "merge out -o out --require-complete").done();
+    run(&folder, &format!("{SECOND} -o out")).done();
+}

@@ -6,9 +6,8 @@ use std::path::{Path, PathBuf};
 use super::command_lines::guess_record_command;
 use crate::cli::input::regular_file;
 use crate::cli::secrets;
-use crate::cli::terminal::console::{CommandResult, Failure};
+use crate::cli::terminal::console::Failure;
 use crate::experiment::baseline::{RecordedBaseline, file};
-use crate::problem::one_line;
 
 /// Reads a file, or returns `None` if it does not exist.
 pub(in crate::cli) fn read(path: &Path) -> Result<Option<Vec<u8>>, Failure> {
@@ -26,30 +25,6 @@ pub(in crate::cli) fn read(path: &Path) -> Result<Option<Vec<u8>>, Failure> {
     let limit = file::MAX_BYTES as u64 + 1;
     regular_file::open(path).map_err(fail)?.take(limit).read_to_end(&mut bytes).map_err(fail)?;
     Ok(Some(bytes))
-}
-
-/// Returns true if there is a file that is neither empty nor a baseline. A damaged baseline still counts as one.
-pub(in crate::cli) fn is_other_file(path: &Path) -> Result<bool, Failure> {
-    if !path.is_file() {
-        return Ok(false);
-    }
-    let mut bytes = Vec::new();
-    regular_file::peek(path)
-        .and_then(|file| file.take(file::MAX_BYTES as u64).read_to_end(&mut bytes))
-        .map_err(|error| Failure::Io { path: path.to_owned(), error })?;
-    Ok(!bytes.trim_ascii().is_empty() && !file::resembles_baseline(&bytes))
-}
-
-/// Fails if a baseline at this path would replace a file of another kind.
-pub(in crate::cli) fn refuse_other_file(path: &Path) -> CommandResult {
-    if is_other_file(path)? {
-        return Err(Failure::Usage(format!(
-            "{} exists and is not a baseline, so it is kept; move or delete it, or record the baseline to another \
-             file with -o",
-            one_line(&path.display().to_string())
-        )));
-    }
-    Ok(())
 }
 
 /// Parses a baseline; errors name the command that records it.

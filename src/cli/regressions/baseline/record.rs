@@ -3,12 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use super::command_lines::check_command;
-use super::files::{read, refuse_other_file};
+use super::files::read;
 use super::new_baseline::NewBaseline;
 use super::paths::default_path;
 use super::record_series::SeriesBaseline;
 use super::record_timings::TimingsBaseline;
-use crate::cli::atomic_file;
+use crate::cli::claim::{Output, claim};
 use crate::cli::input::regular_file;
 use crate::cli::regressions::baseline::args::RecordArgs;
 use crate::cli::regressions::baseline_input::BaselineInput;
@@ -142,8 +142,7 @@ fn record_series(console: &Console, args: &RecordArgs, series: SeriesInput) -> C
 /// Returns the path for the new baseline of the scenario `name`, unless the file there must be kept.
 fn output_path(args: &RecordArgs, name: &str) -> Result<PathBuf, Failure> {
     let path = args.output.clone().unwrap_or_else(|| default_path(name));
-    atomic_file::refuse_input(&path)?;
-    refuse_other_file(&path)?;
+    claim(&path, Output::Baseline)?;
     if !args.replace {
         refuse_other_scenario(&path, &args.scenario.scenario)?;
         regular_file::allow_update(&path);

@@ -2,7 +2,9 @@
 
 use serde_json::json;
 
-use super::files::{parse, read, refuse_other_file};
+use super::files::{parse, read};
+use crate::cli::claim::{Output, claim};
+use crate::cli::input::regular_file;
 use super::paths::pending_path;
 use super::pending::{Pending, read_pending_results};
 use crate::cli::args::Format;
@@ -55,7 +57,8 @@ pub(super) fn accept(console: &Console, args: &PendingArgs) -> CommandResult {
     }
 
     for result in &results {
-        refuse_other_file(&result.path)?;
+        regular_file::allow_update(&result.path);
+        claim(&result.path, Output::Baseline)?;
     }
 
     let mut accepted = Vec::new();

@@ -6,7 +6,7 @@
 use std::path::Path;
 
 use super::job::{CheckCommand, CheckJob};
-use crate::cli::regressions::baseline::files::is_other_file;
+use crate::cli::claim::{Output, may_replace};
 use crate::cli::regressions::baseline::paths::pending_path;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
 use crate::experiment::baseline::{
@@ -77,7 +77,7 @@ fn handle_failed_check(
     }
 
     let runs = runs_to_record(job, recorded);
-    if is_ci() || is_other_file(&pending_path(path))? {
+    if is_ci() || !may_replace(&pending_path(path), Output::Baseline)? {
         let record = job.record_command(runs);
         return Ok(format!("if the change is intended, run this and commit the result: {record}"));
     }
@@ -144,7 +144,7 @@ fn render_pending_baseline(
 
 /// Removes the pending file of an earlier failed check, if there is one.
 fn remove_pending(console: &Console, path: &Path) -> CommandResult {
-    if path.is_file() && !is_other_file(path)? {
+    if path.is_file() && may_replace(path, Output::Baseline)? {
         std::fs::remove_file(path).map_err(|error| Failure::Io { path: path.to_owned(), error })?;
         console.status(&format!("removed {}: it is out of date", path.display()));
     }
