@@ -1,5 +1,7 @@
 //! Exit codes, listed in docs/how-to/library.md.
 
+use std::io::ErrorKind;
+
 use crate::cli::terminal::console::Failure;
 
 pub(super) const SUCCESS: u8 = 0;
@@ -18,6 +20,8 @@ pub(super) fn from_failure(failure: &Failure) -> u8 {
         Failure::Problems(_) | Failure::Usage(_) | Failure::Refused(_) => USAGE,
         Failure::Incomplete(_) => INCOMPLETE,
         Failure::Inconclusive(_) => INCONCLUSIVE,
+        // A missing input is bad input. An error of a write never has this kind.
+        Failure::Io { error, .. } if error.kind() == ErrorKind::NotFound => USAGE,
         Failure::Io { .. } => IO,
         Failure::Interrupted(_) => INTERRUPTED,
     }

@@ -19,6 +19,7 @@ use crate::commands::opener::{Asked, reopen};
 use crate::experiment::baseline::judging::{CheckedInput, InputOrigin, price_lookup};
 use crate::experiment::baseline::run::RunRecord;
 use crate::experiment::baseline::{InputDetails, RecordedBaseline, RunTimes, ScenarioSource, needs_default_sizes};
+use crate::experiment::sweep::fingerprint::sha256;
 use crate::prediction::what_if::{LearnedRates, RunPicker};
 use crate::problem::{Note, yaml};
 use crate::scenario::{BuiltIns, PriceFile, ScenarioFile, UsedBuiltIns, library};
@@ -41,6 +42,7 @@ pub(in crate::cli) struct BaselineInput {
     /// The tasks of the recording, if it is one run of a pool or a team.
     run: Option<RunRecord>,
     times: RunTimes,
+    recording_hash: Option<String>,
     /// True if the input is compared with a baseline that has no run, and may therefore list the names of its tasks.
     keeps_task_names: bool,
     /// The file of `--prices`, if there are recorded calls to apply it to.
@@ -134,6 +136,7 @@ impl BaselineInput {
         let built_ins = built_ins_of(stored)?;
         let recording_args = args_if_recording(name, &options, has_import_options);
 
+        let hash_of_argument = recording_args.as_ref().and_then(traces::hash_of_files);
         let mut collector = RequestCollector::default();
         let (file, recording) = if let Some(mut args) = recording_args {
             if mapping.is_some() {
@@ -162,7 +165,9 @@ impl BaselineInput {
             _ => None,
         };
         let keeps_task_names = stored.is_some_and(|stored| stored.details.run.is_none());
-        let mut input = BaselineInput { file, recording, requests, run: None, times, keeps_task_names, prices, import };
+        let recording_hash = if recording.is_some() { hash_of_argument } else { hash_of_named_recording(&file) };
+        let mut input =
+            BaselineInput { file, recording, requests, run: None, times, recording_hash, keeps_task_names, prices, import };
         input.add_run(stored);
         Ok(input)
     }
@@ -272,6 +277,7 @@ impl BaselineInput {
             }
         }
         details.import = self.import;
+        details.recording_hash = self.recording_hash;
         details.prices = prices_path.map(|path| path.display().to_string());
 
         // A recording was already read with `--prices`. A scenario gets the prices of the models that it uses.
@@ -441,6 +447,12 @@ fn is_read_as_application(args: &TraceArgs) -> bool {
         Ok(())
     });
     is_application
+}
+
+/// Returns the hash of the file that a scenario names as its recording, if it names one.
+fn hash_of_named_recording(file: &ScenarioFile) -> Option<String> {
+    let name = ["workload.trace", "workload.workflow"].into_iter().find_map(|key| file.root().get(key)?.text())?;
+    Some(sha256(&file.files()(name).ok()?))
 }
 
 /// Returns the runs of the recording that a scenario names as its workflow.

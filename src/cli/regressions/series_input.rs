@@ -4,16 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead as _, BufReader, Read as _};
 use std::path::Path;
 
-use crate::cli::args::PriceArgs;
+use crate::cli::args::{PriceArgs, TraceArgs};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::traces::{self, Disk};
-use crate::cli::input::{InputOptions, RecordingFlags};
+use crate::cli::input::{InputOptions, RecordingFlags, regular_file};
 use crate::cli::regressions::baseline_input::built_ins_of;
 use crate::cli::terminal::console::{Console, Failure};
 use crate::experiment::baseline::InputDetails;
 use crate::experiment::baseline::RecordedBaseline;
 use crate::experiment::baseline::judging::prices_in;
 use crate::experiment::baseline::run::SeriesRecord;
+use crate::experiment::sweep::fingerprint::sha256;
 use crate::prediction::series::{MeasuredSeries, curves_by_program};
 use crate::problem::{Note, Problem, Problems};
 use crate::scenario::UsedBuiltIns;
@@ -31,6 +32,8 @@ pub(super) struct SeriesInput {
     pub(super) notes: Vec<Note>,
     /// True for a rehearsal in which the model's replies may have set the size.
     pub(super) may_repeat_recorded_team: bool,
+    /// Also covers the file of `--prices`.
+    recording_hash: Option<String>,
     import: BTreeMap<String, String>,
     prices: Option<String>,
     built_in: UsedBuiltIns,
@@ -85,24 +88,33 @@ impl SeriesInput {
             Problems::one(Problem::new("series", path, 0, "", message, "the times that brooks record writes"))
         })?;
         let notes = [outcome.notes, billing.caveats()].concat();
+        let recording_hash = hash_with_prices(&options.trace_args(path), prices);
         let prices = prices.map(|path| path.display().to_string());
         let may_repeat_recorded_team = record.rehearsed
             && curves.iter().any(|series| {
                 MeasuredSeries::new(path, series, table).is_ok_and(|measured| measured.may_repeat_recorded_team())
             });
-        Ok(Some(SeriesInput { record, notes, may_repeat_recorded_team, import, prices, built_in }))
+        Ok(Some(SeriesInput { record, notes, may_repeat_recorded_team, recording_hash, import, prices, built_in }))
     }
 
     /// Returns the sections of the series' baseline.
     pub(super) fn details(&self) -> InputDetails {
         InputDetails {
             series: Some(self.record.clone()),
+            recording_hash: self.recording_hash.clone(),
             import: self.import.clone(),
             prices: self.prices.clone(),
             built_in: self.built_in.clone(),
             ..InputDetails::default()
         }
     }
+}
+
+fn hash_with_prices(args: &TraceArgs, prices: Option<&Path>) -> Option<String> {
+    let hash = traces::hash_of_files(args)?;
+    let Some(prices) = prices else { return Some(hash) };
+    let prices = regular_file::peek(prices).and_then(regular_file::read_all).ok()?;
+    Some(sha256(&[hash.as_bytes(), &prices].concat()))
 }
 
 /// Returns true if the first row of a file comes from the recorder, and states a size. Any other file is spared an import.

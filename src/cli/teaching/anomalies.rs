@@ -27,6 +27,9 @@ pub(in crate::cli) fn anomalies(console: &Console, args: &AnomaliesArgs) -> Comm
     if report.has_found() {
         return Err(Failure::Finding(format!("anomalies found: {}", report.found_names())));
     }
+    if report.has_checked_nothing() {
+        return Err(Failure::Inconclusive("inconclusive: nothing could be checked".to_owned()));
+    }
     match report.cut_runs() {
         0 => Ok(()),
         1 => Err(Failure::Inconclusive("inconclusive: the run hit a limit before it finished".to_owned())),

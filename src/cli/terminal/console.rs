@@ -59,7 +59,7 @@ pub(in crate::cli) enum Failure {
     Inconclusive(String),
     /// Interrupted by a signal: exit code 130.
     Interrupted(String),
-    /// Unreadable or unwritable file: exit code 5.
+    /// Unreadable or unwritable file: exit code 5, or 2 for a missing input.
     Io { path: PathBuf, error: Error },
     /// The reader of stdout closed it early, as `| head` does: exit code 0, without a message.
     ClosedPipe,
@@ -118,6 +118,8 @@ impl From<WriteError> for Failure {
         if replaces_input {
             return Failure::Usage(format!("{}: {error}", one_line(&path.display().to_string())));
         }
+        // The kind `NotFound` would give the exit code of a missing input.
+        let error = if error.kind() == ErrorKind::NotFound { Error::other(error) } else { error };
         Failure::Io { path, error }
     }
 }

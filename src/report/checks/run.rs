@@ -141,6 +141,9 @@ impl RunWords<'_> {
         let run = self.run;
         let mut lines = if run.is_rehearsal { self.causes_in_rehearsal() } else { self.causes() };
 
+        if run.metrics.iter().any(RunMetric::may_be_lost_work) {
+            lines.push("fewer calls may mean that work was lost, so only a new baseline accepts them".to_owned());
+        }
         if run.decisive(self.allows_better).is_none() {
             lines.push(if run.is_rehearsal { self.bounds_of_rehearsal() } else { self.bounds() });
         } else if run.verdict(self.allows_better) == CheckVerdict::Better && run.decisive(true).is_none() {

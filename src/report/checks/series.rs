@@ -48,8 +48,9 @@ impl<'a> SeriesWords<'a> {
 
         let verdict = self.stated_verdict(worst);
         let sizes = &self.series.sizes;
+        let outcome = if metric.may_be_lost_work() { "fail".to_owned() } else { format!("are {}", verdict.name()) };
         match sizes.iter().filter(|size| self.stated_verdict(size) == verdict).count() {
-            count @ 2.. => format!("at {place}, {finding} ({count} of {} sizes are {})", sizes.len(), verdict.name()),
+            count @ 2.. => format!("at {place}, {finding} ({count} of {} sizes {outcome})", sizes.len()),
             _ => format!("at {place}, {finding}"),
         }
     }

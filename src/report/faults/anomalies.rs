@@ -105,6 +105,11 @@ impl AnomalyReport {
         self.found_anomalies().next().is_some()
     }
 
+    /// Returns true if the runs lack the fields for every check.
+    pub(crate) fn has_checked_nothing(&self) -> bool {
+        self.sums.iter().all(|sums| self.is_unchecked(sums))
+    }
+
     /// Returns the number of runs that a limit has cut off.
     pub(crate) fn cut_runs(&self) -> u64 {
         self.cut_off_runs
@@ -132,7 +137,7 @@ impl AnomalyReport {
 
         let unchecked = self.sums.iter().filter(|sums| self.is_unchecked(sums)).count();
         let checked = ANOMALIES.len() - unchecked;
-        if checked == 0 {
+        if self.has_checked_nothing() {
             return format!("cannot check for anomalies{within}: the recording lacks the required fields");
         }
         let caveat =

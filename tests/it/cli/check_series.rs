@@ -235,3 +235,30 @@ fn baseline_of_a_series_keeps_its_prices_and_survives_a_formatter() {
     fs::write(&path, serde_json::to_string_pretty(&baseline).unwrap()).unwrap();
     assert_eq!(series(&folder, "--strict", 0)["sizes"][0]["cost"], json!([4.0, 4.0]));
 }
+
+#[test]
+fn fewer_calls_in_a_rehearsal_pass_only_with_a_new_baseline() {
+    let folder = rerun(REHEARSED, Program { tasks: 4, ..REHEARSED }, &[2]);
+
+    for options in ["", "--allow-better --allow-inconclusive"] {
+        let screen = run(&folder, &format!("check {options}")).exits(1).stdout;
+        assert!(screen.starts_with("fail: job: at 2 agents, the run makes 4 calls instead of 8\n"), "{screen}");
+        assert!(screen.contains("work was lost") && !screen.contains("--allow-better lets"), "{screen}");
+    }
+    run(&folder, "baseline record job.jsonl").done();
+    run(&folder, "check").done();
+}
+
+#[test]
+fn headline_names_the_largest_loss_and_prefers_its_cause() {
+    for (now, expected) in [
+        // The cost rises by 5 %, and the time by a factor of 8.
+        (Program { prompt: 600, cap: 1, ..REHEARSED }, "the run takes"),
+        (Program { prompt: 9000, call_s: 2.5, ..REHEARSED }, "the run costs"),
+        // The calls, the cost and the time all double.
+        (Program { tasks: 16, ..REHEARSED }, "the run makes 16 calls"),
+    ] {
+        let screen = run(&rerun(REHEARSED, now, &[8]), "check").exits(1).stdout;
+        assert!(screen.starts_with(&format!("fail: job: at 8 agents, {expected}")), "{screen}");
+    }
+}

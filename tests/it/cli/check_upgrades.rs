@@ -8,6 +8,7 @@ use tempfile::TempDir;
 
 use super::check_contract::{JOB, recorded_with};
 use super::check_edited_sweeps::{recorded, write};
+use super::check_series::{Program, REHEARSED};
 use super::releases::fixtures;
 use crate::support::binary::run_outside_ci as run;
 use crate::support::files::{names, root};
@@ -165,6 +166,32 @@ fn a_log_that_may_only_be_read_differently_passes_if_nothing_is_worse() {
     assert!(output.contains("the recording has changed, or brooks now reads it differently"), "{output}");
     assert!(output.contains("nothing got worse") && !output.contains("no change of"), "{output}");
     run(&folder, "check tables/calls.json --strict").exits(1);
+}
+
+#[test]
+fn unchanged_recording_passes_however_another_release_has_read_it() {
+    let pool = fs::read_to_string(root().join("traces/pool.csv")).unwrap();
+    let cheap_pool = pool.replace("gpt-4o-mini", "gpt-5-nano");
+    let series = REHEARSED.log(&[2, 8]);
+    let cheap_series = Program { prompt: 100, ..REHEARSED }.log(&[2, 8]);
+
+    for (name, as_read_then, log) in [("job.csv", cheap_pool, pool), ("job.jsonl", cheap_series, series)] {
+        let folder = TempDir::new().unwrap();
+        let hash_in_baseline = |text: &str| {
+            fs::write(folder.path().join(name), text).unwrap();
+            run(&folder, &format!("baseline record {name} -o baselines/job.json --replace")).done();
+            let baseline = fs::read(folder.path().join("baselines/job.json")).unwrap();
+            serde_json::from_slice::<Value>(&baseline).unwrap()["recording_hash"].as_str().unwrap().to_owned()
+        };
+        let hash = hash_in_baseline(&log);
+        let other_hash = hash_in_baseline(&as_read_then);
+        fs::write(folder.path().join(name), &log).unwrap();
+
+        rewrite_baseline(&folder, |text| text.replace(env!("CARGO_PKG_VERSION"), "0.16.9"));
+        run(&folder, "check").exits(1);
+        rewrite_baseline(&folder, |text| text.replace(&other_hash, &hash));
+        run(&folder, "check").done();
+    }
 }
 
 #[test]

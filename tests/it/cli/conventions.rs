@@ -87,11 +87,23 @@ fn deprecated_flags_remain_as_hidden_aliases() {
         ("calibrate nowhere --way resampled -o out.yaml", "nowhere"),
         ("validate nowhere.yaml traces --into out.yaml", "nowhere.yaml"),
     ] {
-        fails(line, 5, missing);
+        fails(line, 2, missing);
     }
     for (command, old) in [("sweep", "--plan"), ("calibrate", "--way"), ("validate", "--into")] {
         assert!(!said(&format!("{command} --help")).contains(old), "{command} {old}");
     }
+}
+
+#[test]
+fn missing_input_exits_with_2_in_every_command() {
+    let commands = "run,sweep,compare,optimal,diff hello,plan,forecast,explore,fit,infer-p,replay,analyze,anomalies,\
+                    import auto,calibrate -o out.yaml,validate plain,baseline record,check";
+    for command in commands.split(',') {
+        for name in ["nowhere.csv", "no/where.jsonl"] {
+            fails(&format!("{command} {name}"), 2, name);
+        }
+    }
+    fails("replay traces/pool.csv --prices nowhere.yaml", 2, "nowhere.yaml");
 }
 
 #[test]

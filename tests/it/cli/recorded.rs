@@ -37,7 +37,7 @@ fn fails(args: &[&str], code: i32, expected: &str) {
 fn commands_that_read_recordings_report_errors_with_exit_codes() {
     let folder = TempDir::new().expect("a folder");
     let out = path(&folder, "x.svg");
-    fails(&["import", "auto", "/nonexistent"], 5, "/nonexistent");
+    fails(&["import", "auto", "/nonexistent"], 2, "/nonexistent");
     fails(&["import", "nosuch", "traces"], 2, "unknown importer; expected auto or one of recorder, claude-code");
     fails(&["import", "auto", "Cargo.toml"], 2, "unknown format");
     fails(&["import", "auto", "src/cli"], 2, "no recorded runs in this folder");

@@ -301,3 +301,13 @@ fn crashed_run_does_not_replace_the_baseline_of_a_successful_one() {
     run(&folder, "baseline record run.jsonl --replace").done();
     run(&folder, "check").done();
 }
+
+#[test]
+fn headline_weighs_the_time_outside_the_calls_against_the_whole_run() {
+    // With 32 tasks, the calls take 8 s instead of 6 s.
+    for (before_s, expected) in [(600.0, "the program takes 10m"), (1.0, "the run makes 32 calls")] {
+        let now = Program { tasks: 32, before_s, ..PLAIN };
+        let text = check(&PLAIN.rehearsal(), &now.rehearsal(), 1);
+        assert!(text.starts_with(&format!("fail: run: at 4 agents, {expected}")), "{text}");
+    }
+}

@@ -325,7 +325,7 @@ fn slow_the_validate_command_reports_errors_with_exit_codes() {
     let at = folder.path();
     fails(at, &["validate"], 2, "required");
     fails(at, &["validate", "one.yaml"], 2, "expected PROFILE.yaml and recorded runs");
-    fails(at, &["validate", "nosuch.yaml", "runs"], 5, "nosuch.yaml");
+    fails(at, &["validate", "nosuch.yaml", "runs"], 2, "nosuch.yaml");
     fails(at, &["validate", "runs/all.steps.jsonl", "runs"], 2, "runs/all.steps.jsonl");
     fails(at, &["validate", "one.yaml", "runs", "--agents", "0"], 2, "expected team sizes");
     fails(at, &["validate", "one.yaml", "runs", "--by", "nosuch"], 2, "no run has this label; expected one of agents");

@@ -448,8 +448,17 @@ fn anomalies_command_rejects_bad_input_and_options() {
     std::fs::write(&path, "{\"record\":\"header\"\n").expect("written");
     brooks(&["anomalies", &path]).run().fails(2, "broken.steps.jsonl:1");
     brooks("anomalies hallo").run().fails(2, "hello");
-    brooks("anomalies nothing/here.jsonl").run().fails(5, "nothing/here.jsonl");
+    brooks("anomalies nothing/here.jsonl").run().fails(2, "nothing/here.jsonl");
     brooks("anomalies hello traces").run().fails(2, "expected one scenario, or recorded runs");
     brooks("anomalies traces --agents 2").run().fails(2, "apply to a scenario");
     brooks("anomalies hello --skip-bad").run().fails(2, "apply to recorded runs");
+}
+
+#[test]
+fn recording_without_the_fields_for_any_check_is_inconclusive() {
+    let folder = crate::support::files::project(&[("calls.csv", "start,duration_s\n0,1\n2,1\n")]);
+
+    let ran = brooks("anomalies calls.csv").within(&folder).run().fails(4, "nothing could be checked");
+
+    assert!(ran.stdout.starts_with("cannot check for anomalies"), "{}", ran.stdout);
 }

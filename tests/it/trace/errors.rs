@@ -223,7 +223,7 @@ fn rejects_input_that_is_not_a_recording() {
     let nothing = run(&["analyze"], folder.path());
     assert_eq!(nothing.code, 2);
     assert!(nothing.stderr.contains("no recorded runs in this folder (files checked: 1)"), "{}", nothing.stderr);
-    assert_eq!(run(&["replay"], Path::new("nowhere.steps.jsonl")).code, 5);
+    assert_eq!(run(&["replay"], Path::new("nowhere.steps.jsonl")).code, 2);
 }
 
 fn run(args: &[&str], path: &Path) -> Ran {

@@ -5,6 +5,7 @@ mod notes;
 pub(in crate::cli) mod pilot;
 mod selection;
 
+use std::io::Read as _;
 use std::path::Path;
 
 use rayon::prelude::*;
@@ -18,7 +19,7 @@ use crate::report::recordings::read_summary::ImportBlock;
 use crate::trace::Trace;
 use crate::trace::import::{self, IMPORTERS, Importer};
 use crate::trace::ledger::ReadSummary;
-use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, ImportOutcome, ReadError, TraceInput};
+use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, ImportOutcome, ReadError, Source as _, TraceInput};
 
 pub(in crate::cli) use disk::Disk;
 pub(in crate::cli) use notes::{print as print_notes, print_import, print_import_of_scenario};
@@ -189,6 +190,24 @@ fn read_files(
         print_outcome(console, &outcome, None);
     }
     Ok(outcome)
+}
+
+/// Returns a hash of the files that an import reads, whatever their names. Returns `None` if one cannot be read.
+pub(in crate::cli) fn hash_of_files(args: &TraceArgs) -> Option<String> {
+    let disk = Disk::default();
+    let options = import_options(&Console::silent(), args, &disk, Needs { checksums: false, prints_notes: false }).ok()?;
+    let paths: Vec<_> = args.traces.iter().map(|argument| split(argument).0).collect();
+    let inputs = read::discover(&disk, &paths, &options).ok()?;
+
+    let mut hashes = String::new();
+    for path in inputs.files.iter().flat_map(TraceInput::paths) {
+        let mut bytes = Vec::new();
+        disk.peek(Path::new(path), 0).ok()?.read_to_end(&mut bytes).ok()?;
+        hashes += &sha256(&bytes);
+    }
+    // A selector such as `#2` chooses a part of the file.
+    hashes.extend(args.traces.iter().filter_map(|argument| split(argument).1));
+    Some(sha256(hashes.as_bytes()))
 }
 
 fn offer_skipping(error: ReadError) -> ReadError {

@@ -60,7 +60,7 @@ impl SeriesJob {
                 name: stored.scenario.clone(),
                 source: source.to_owned(),
                 baseline: path.to_owned(),
-                recorded: recorded.clone(),
+                recorded: if stored.is_reread(&now.details()) { now.record.clone() } else { recorded.clone() },
                 now,
                 outdated_prices: outdated_built_ins(&stored.details.built_in),
                 older_model: stored.older_model(),

@@ -48,6 +48,8 @@ pub struct InputDetails {
     pub requests: Vec<RequestRecord>,
     /// The tasks of a recorded pool or team.
     pub run: Option<RunRecord>,
+    /// The SHA-256 hash of the files of the recording.
+    pub recording_hash: Option<String>,
     /// The time that the recording took.
     pub recorded_s: Option<f64>,
     pub several_runs: Option<SeveralRuns>,
@@ -102,6 +104,14 @@ impl InputDetails {
         } else {
             BaselineKind::Sweep
         }
+    }
+
+    /// Returns true if both have the same recording, byte for byte, and read it with the same options.
+    pub(super) fn has_same_recording(&self, now: &InputDetails) -> bool {
+        self.recording_hash.is_some()
+            && self.recording_hash == now.recording_hash
+            && self.import == now.import
+            && self.prices == now.prices
     }
 
     /// Collects the details of a scenario. `requests` are the requests of its recording, if it has one.

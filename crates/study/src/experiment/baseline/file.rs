@@ -68,9 +68,10 @@ fn detail_fields(details: &InputDetails) -> Vec<String> {
     if !details.tasks.is_empty() {
         fields.push(format!("\"tasks\": {}", json!(details.tasks)));
     }
-    for (key, path) in [("prices", &details.prices), ("checked", &details.checked)] {
-        if let Some(path) = path {
-            fields.push(format!("\"{key}\": {}", text(path)));
+    let texts = [("prices", &details.prices), ("checked", &details.checked), ("recording_hash", &details.recording_hash)];
+    for (key, value) in texts {
+        if let Some(value) = value {
+            fields.push(format!("\"{key}\": {}", text(value)));
         }
     }
     if !details.chosen.is_empty() {

@@ -40,7 +40,12 @@ impl RecordedBaseline {
         now: &InputDetails,
         identity: Identity,
     ) -> InputChange {
-        let of_recording = compare_recordings(&self.details, now);
+        // The hash does not cover the files that apply to the recording, such as its prices and its mapping.
+        let of_recording = if self.details.has_same_recording(now) {
+            Some(self.compare_files(now))
+        } else {
+            compare_recordings(&self.details, now)
+        };
         if identity == self.identity {
             // The simulator gets the same scenario, but that may omit a part of the recording.
             return of_recording.unwrap_or(InputChange::NotFound);
@@ -53,6 +58,13 @@ impl RecordedBaseline {
             SettingsOrigin::BuiltIn | SettingsOrigin::Recording => InputChange::NotFound,
         };
         of_recording.unwrap_or(if_not_stored).max(of_settings).max(self.compare_files(now))
+    }
+
+    /// Returns true if another release has made this baseline from the very recording of `now`. Releases can read one
+    /// file differently, even if they have the same model.
+    pub fn is_reread(&self, now: &InputDetails) -> bool {
+        let is_other_release = self.older_model().is_some() || self.brooks != env!("CARGO_PKG_VERSION");
+        is_other_release && self.details.has_same_recording(now)
     }
 
     fn compare_files(&self, now: &InputDetails) -> InputChange {

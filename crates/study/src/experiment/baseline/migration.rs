@@ -9,6 +9,7 @@
 //! | 0.9.0 (model 10) | the mapping, the fingerprints of other files, and the text of a handwritten workflow |
 //! | 0.12.0 (model 13) | the labels and units of timings; `timings::migration` infers them |
 //! | 0.13.0 (model 14) | the tasks of a logged run, and the time of a recording |
+//! | 0.17.0 (model 17) | the hash of a recording |
 
 use crate::experiment::baseline::details::BaselineKind;
 use crate::experiment::baseline::recorded::RecordedBaseline;

@@ -38,7 +38,8 @@ pub struct Case {
     /// The edits that have no effect, because the baseline's `-a`, `-n` or `--set` overrides them.
     pub overridden: OverriddenEdits,
     pub term_changes: Vec<TermChange>,
-    /// What the baseline shows about a change of its inputs. It is set only if an older model recorded the baseline.
+    /// What the baseline shows about a change of its inputs. It is set only if an older model recorded the baseline, or
+    /// another release has read the same recording.
     pub inputs_since_older_model: Option<InputChange>,
     pub(super) claims: Claims,
     pub(super) overrides: Overrides,
@@ -90,8 +91,10 @@ impl Case {
 
         stored.complete_requests(&details.requests);
         self.inputs_since_older_model = self.input_change(&stored);
-        let tolerances = tolerances_of(Some(&self.now), &settings.tolerances);
-        (self.steps, self.run) = compare_recordings(Some(&self.now), [&stored.details, details], &tolerances);
+        if !self.is_only_reading_new(&stored) {
+            let tolerances = tolerances_of(Some(&self.now), &settings.tolerances);
+            (self.steps, self.run) = compare_recordings(Some(&self.now), [&stored.details, details], &tolerances);
+        }
         self.stored = Some(stored);
 
         if self.has_changed() && self.new_kind_of_workload().is_none() {
@@ -99,9 +102,11 @@ impl Case {
         }
     }
 
-    /// Compares the inputs with those of the baseline. Returns `None` if the present model recorded the baseline.
+    /// Compares the inputs with those of the baseline. Returns `None` if this brooks must repeat the recorded results.
     fn input_change(&self, stored: &RecordedBaseline) -> Option<InputChange> {
-        stored.older_model()?;
+        if stored.older_model().is_none() && !stored.is_reread(&self.now.details) {
+            return None;
+        }
         let origin = match self.now.origin {
             InputOrigin::Recording => SettingsOrigin::Recording,
             InputOrigin::BuiltIn if self.source.scenario == stored.source.scenario => SettingsOrigin::BuiltIn,
@@ -185,6 +190,12 @@ impl Case {
     /// Returns true if an older model recorded the baseline, and none of its inputs has changed as far as it shows.
     pub fn is_only_model_new(&self) -> bool {
         self.inputs_since_older_model == Some(InputChange::NotFound)
+    }
+
+    /// Returns true if the recording is provably that of the baseline, so that any difference in its figures comes from
+    /// the way in which a newer model reads it.
+    pub(super) fn is_only_reading_new(&self, stored: &RecordedBaseline) -> bool {
+        self.is_only_model_new() && stored.is_reread(&self.now.details)
     }
 
     /// Returns true if the requests or the tasks of the recording differ from those in the baseline.

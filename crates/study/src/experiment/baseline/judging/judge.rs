@@ -62,7 +62,9 @@ impl Case {
         // A step-by-step comparison of two recordings does not show the effect of an edit of the scenario.
         verdict.has_unjudged_settings = !self.does_curve_decide() && self.has_edited_settings();
         judgement.arrivals_note = self.compare_curve(stored, settings, on_progress, &mut verdict);
-        self.compare_recorded_times(stored, settings, &mut verdict);
+        if !self.is_only_reading_new(stored) {
+            self.compare_recorded_times(stored, settings, &mut verdict);
+        }
         if self.does_curve_decide() {
             let gaps = gaps::find(self, stored, &verdict);
             verdict.reservations.extend(gaps);

@@ -9,6 +9,10 @@ use crate::experiment::program_steps::{StepCause, StepComparison, StepFigure};
 use crate::team::model_name;
 use crate::trace::series::ProgramEnding;
 
+/// A cause, such as more calls, leads the report if its loss is at least this share of the largest one. The margin keeps
+/// it ahead of the cost and the time that grow along with it.
+const NEARLY_LARGEST: f64 = 0.8;
+
 /// A metric of a run. Calls, cost, tokens and time are per task, except in a rehearsal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RunMetricKind {
@@ -27,7 +31,8 @@ pub enum RunMetricKind {
 }
 
 impl RunMetricKind {
-    /// All metrics of the tasks. A change in one can cause changes in later ones, so a report names the first.
+    /// All metrics of the tasks. A change in one can cause changes in later ones, so of two equal losses, a report
+    /// names the first.
     pub const ALL: [RunMetricKind; 8] = [
         RunMetricKind::Completed,
         RunMetricKind::Calls,
@@ -115,6 +120,12 @@ impl RunMetric {
         [0, 1].map(|side| self.is_known[side].then_some(self.values[side]))
     }
 
+    /// Returns true if the calls have clearly become fewer. That fails a check, because tasks that die before their
+    /// call look the same as a saving.
+    pub fn may_be_lost_work(&self) -> bool {
+        self.figure == RunMetricKind::Calls && self.verdict == Some(CheckVerdict::Worse) && self.change < 0.0
+    }
+
     pub fn known_change(&self) -> Option<f64> {
         (self.is_known == [true; 2] && self.figure != RunMetricKind::Ending).then_some(self.change)
     }
@@ -157,6 +168,8 @@ pub struct RunComparison {
     /// `model_change`. The ending is present only if it does not pass.
     pub metrics: Vec<RunMetric>,
     pub endings: [Option<ProgramEnding>; 2],
+    /// The time of the baseline's run from its first call to the end of its last.
+    pub(super) seconds_before: f64,
     /// True if only the new log has the time outside its calls.
     pub lacks_earlier_outside_time: bool,
     /// The tasks of one run. Like `failed` and `refusals`, this is a mean if a size of a series was repeated.
@@ -208,7 +221,35 @@ impl RunComparison {
     pub fn decisive(&self, allows_better: bool) -> Option<&RunMetric> {
         let better = if allows_better { None } else { self.first_with(CheckVerdict::Better) };
         let doubtful = self.metrics.iter().filter(|metric| metric.doubt.is_some()).min_by_key(|metric| metric.doubt);
-        self.first_with(CheckVerdict::Worse).or(better).or(doubtful)
+        self.largest_loss().or(better).or(doubtful)
+    }
+
+    /// Returns the worse metric that has lost most. A program that fails or may have lost work comes before any other.
+    fn largest_loss(&self) -> Option<&RunMetric> {
+        let mut losses: Vec<&RunMetric> =
+            self.metrics.iter().filter(|metric| metric.verdict == Some(CheckVerdict::Worse)).collect();
+        let failure = losses.iter().find(|metric| {
+            matches!(metric.figure, RunMetricKind::Ending | RunMetricKind::Completed) || metric.may_be_lost_work()
+        });
+        if let Some(&failure) = failure {
+            return Some(failure);
+        }
+
+        // Tokens only matter by what they cost.
+        if losses.iter().any(|metric| metric.figure == RunMetricKind::Cost) {
+            losses.retain(|metric| !matches!(metric.figure, RunMetricKind::InputTokens | RunMetricKind::OutputTokens));
+        }
+        let largest = losses.iter().map(|metric| self.extent(metric)).fold(0.0, f64::max);
+        losses.into_iter().find(|metric| self.extent(metric) >= NEARLY_LARGEST * largest)
+    }
+
+    /// Returns the size of a change, as the logarithm of its factor. The time outside the calls counts by its effect on
+    /// the whole run.
+    pub(super) fn extent(&self, metric: &RunMetric) -> f64 {
+        let [before, now] = metric.values;
+        let is_outside = metric.figure == RunMetricKind::OutsideCalls;
+        let change = if is_outside { (now - before) / (self.seconds_before + before) } else { metric.change };
+        math::ln_1p(change).abs()
     }
 
     /// Returns the steps of a recorded program that account for the change which decides the verdict.
@@ -224,7 +265,8 @@ impl RunComparison {
             RunMetricKind::Concurrency | RunMetricKind::Time | RunMetricKind::CallTime => StepFigure::Time,
             RunMetricKind::Ending | RunMetricKind::Completed | RunMetricKind::OutsideCalls => return Vec::new(),
         };
-        self.steps.causes(figure, metric.verdict == Some(CheckVerdict::Worse))
+        let has_risen = metric.verdict == Some(CheckVerdict::Worse) && !metric.may_be_lost_work();
+        self.steps.causes(figure, has_risen)
     }
 
     pub fn first_with(&self, verdict: CheckVerdict) -> Option<&RunMetric> {

@@ -70,6 +70,7 @@ impl RunComparison {
         let facts = RunComparison {
             metrics: Vec::new(),
             endings: runs.map(|run| run.ending),
+            seconds_before: before.seconds(),
             lacks_earlier_outside_time: before.outside_us.is_none() && now.outside_us.is_some(),
             tasks,
             partners: pairs.partners(),
@@ -327,7 +328,8 @@ impl Judge<'_> {
         } else if kind == RunMetricKind::Cost && self.comparison.model_change.is_some() {
             Err(RunDoubt::OtherModel)
         } else if is_gain && p < BETTER_P {
-            Ok(CheckVerdict::Better)
+            // See `RunMetric::may_be_lost_work`.
+            Ok(if kind == RunMetricKind::Calls { CheckVerdict::Worse } else { CheckVerdict::Better })
         } else if is_small {
             Err(RunDoubt::FewTasks)
         } else if is_loss && p < SUSPECTED_P {

@@ -125,6 +125,6 @@ impl SizeComparison {
             return math::ln(now / before);
         };
         let alike = self.run.metrics.iter().filter(|metric| metric.verdict == decisive.verdict);
-        alike.map(|metric| math::ln_1p(metric.change).abs()).fold(0.0, f64::max)
+        alike.map(|metric| self.run.extent(metric)).fold(0.0, f64::max)
     }
 }
