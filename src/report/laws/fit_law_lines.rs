@@ -102,7 +102,7 @@ fn closeness(study: &Study, fit: &Fit, words: &VerdictWords<'_>) -> String {
     if peak.high.is_finite() {
         let sizes = between(peak.low, peak.high, |size| number::count(size.round() as u64));
         let size = top.agents as f64;
-        let value = words.value(study.sample.kind.convert(size, fit.throughput(size)));
+        let value = words.value(study.sample.kind.convert(size, fit.throughput(size)), study.sample.kind);
         format!("{fits}, and peaks at {}, with {value}.", words.with_noun(&sizes))
     } else {
         format!("{fits}, and peaks at {} or more, if at all.", words.size_in_words(peak.low.round() as u64))

@@ -46,7 +46,7 @@ impl VerdictWords<'_> {
             return None;
         }
         let parts: Vec<String> =
-            predicted.iter().map(|each| format!("{}: {}", self.size(each.n), self.value(each.value))).collect();
+            predicted.iter().map(|each| format!("{}: {}", self.size(each.n), self.value(each.value, study.sample.kind))).collect();
         let caveat = if predicted.iter().any(|each| each.is_extrapolated) { " That is beyond the data." } else { "" };
         Some(format!("Predicted for {}.{caveat}", parts.join("; for ")))
     }
@@ -58,7 +58,7 @@ impl VerdictWords<'_> {
 
         let mut figures = Vec::new();
         if study.sample.kind != MeasurementKind::Speedup {
-            figures.push(self.value(study.sample.groups[advised.index].mean));
+            figures.push(self.value(study.sample.groups[advised.index].mean, study.sample.kind));
         }
         // The speedups of a superlinear curve rest on a doubtful baseline.
         if advised.index > 0 && study.superlinear().is_empty() {
@@ -99,10 +99,11 @@ impl VerdictWords<'_> {
         Some(format!("Use {advice}. Each is the {}.", rule(curves)))
     }
 
-    /// Formats a measurement: `142 seconds`, or `rate = 142` if the column is not named after a unit.
-    pub(super) fn value(&self, value: f64) -> String {
+    /// Formats a measurement: `142 seconds`, or `req_s = 142` unless it is a time whose column is named after a unit.
+    pub(super) fn value(&self, value: f64, kind: MeasurementKind) -> String {
         let value = number::significant(value);
-        match self.y.rsplit('_').next().filter(|unit| UNITS.contains(unit) && !self.y.contains("per_")) {
+        let is_time = matches!(kind, MeasurementKind::Time | MeasurementKind::Response) && !self.y.contains("per_");
+        match self.y.rsplit('_').next().filter(|unit| is_time && UNITS.contains(unit)) {
             Some(unit) => format!("{value} {unit}"),
             None => format!("{} = {value}", one_line(self.y)),
         }

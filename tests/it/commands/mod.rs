@@ -5,6 +5,7 @@ mod compare_and_sweep;
 mod crossings;
 mod doubts;
 mod figures;
+mod incidental_features;
 mod inputs_and_formats;
 mod matrix;
 mod notes;

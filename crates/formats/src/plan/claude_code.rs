@@ -1,7 +1,7 @@
 //! Claude Code's task lists: one numbered JSON file per task, or one list of them.
 
 use crate::plan::draft::{Draft, PlanSource};
-use crate::plan::input::{self, PlanInput};
+use crate::plan::input::{self, PlanContent, PlanInput};
 use crate::plan::task_table;
 use crate::plan::tree::Tree;
 
@@ -14,7 +14,9 @@ fn is_task_record(record: &Tree) -> bool {
 }
 
 pub(super) fn matches(input: &PlanInput<'_>) -> bool {
-    input.files().iter().any(is_task_file) || input.records().iter().any(is_task_record)
+    // Claude Code writes JSON, so a sheet with the same keys is an ordinary table.
+    let is_sheet = matches!(input.content, PlanContent::Sheet(..));
+    input.files().iter().any(is_task_file) || (!is_sheet && input.records().iter().any(is_task_record))
 }
 
 pub(super) fn read(draft: &mut Draft, input: &PlanInput<'_>) {

@@ -210,6 +210,11 @@ impl ColumnName {
         matches!(&self.words[..], [word] if is_listed(word, list))
     }
 
+    /// Returns true for `time`, which may also be the simulated time of a model, or a time of day.
+    pub(super) fn is_bare_time(&self) -> bool {
+        self.is_exactly("time")
+    }
+
     /// Returns true if the name has only words of `list`, words for members, and words such as `num` or `active`.
     fn is_plain_count(&self, list: &str) -> bool {
         self.has_only(&[list, CLIENTS, WORKERS, COUNT_WORDS, QUALIFIERS])

@@ -579,6 +579,7 @@ impl Curves<'_> {
     /// Sorts measures by how well they describe the work of the whole team.
     fn best_first(&self, measures: &[(usize, Measure)]) -> Vec<(usize, Measure)> {
         let trends = self.trends(measures);
+        let other_clock = self.other_clock(measures);
         let mut ranked = Vec::new();
         for &(index, measure) in measures {
             let preference = Preference {
@@ -587,11 +588,22 @@ impl Curves<'_> {
                 is_doubtful: self.is_doubtful(index, measure, &trends),
                 measure,
                 name_rank: self.survey.columns[index].name.measure_rank(),
+                is_other_clock: other_clock == Some(index),
             };
             ranked.push((preference, index));
         }
         ranked.sort_by_key(|&(preference, _)| preference);
         ranked.into_iter().map(|(preference, index)| (index, preference.measure)).collect()
+    }
+
+    /// Of a column `time` and one such as `elapsed`, returns the one that is less likely the time of the job. That is
+    /// `time`, unless it alone falls with the team size.
+    fn other_clock(&self, measures: &[(usize, Measure)]) -> Option<usize> {
+        let columns = &self.survey.columns;
+        let mut times = measures.iter().filter(|(_, measure)| *measure == Measure::Time).map(|(index, _)| *index);
+        let bare = times.clone().find(|&index| columns[index].name.is_bare_time())?;
+        let elapsed = times.find(|&index| columns[index].name.has("elapsed wall walltime wallclock"))?;
+        Some(if self.growth(bare) < 1.0 && self.growth(elapsed) >= 1.0 { elapsed } else { bare })
     }
 
     /// Summarises how the rates and latencies among `measures` change with the team size.
@@ -641,6 +653,7 @@ struct Preference {
     is_doubtful: bool,
     measure: Measure,
     name_rank: [u8; 3],
+    is_other_clock: bool,
 }
 
 /// How the measures of a table change from the smallest to the largest team.

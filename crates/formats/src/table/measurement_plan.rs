@@ -7,6 +7,7 @@
 use crate::scaling::MeasurementKind;
 use crate::table::benchmarks::hyperfine::COMMAND;
 use crate::table::benchmarks::pytest::TEST;
+use crate::table::cells::CellValue;
 use crate::table::column_name::{ColumnName, Measure, RANK_LAST_LOOSE};
 use crate::table::measurement_columns::{
     Columns, Curves, LEAST_SIZES, grouping, guessed_size, labels, listed, measure_of, one_curve, setups,
@@ -311,7 +312,11 @@ impl<'a> Planner<'a, '_> {
         // Otherwise take the named column, or the only possible one, if its kind is known.
         let mut varying = unused_columns.clone();
         varying.retain(|&column| !survey.columns[column].is_label() && curves.span(column) > 1.0);
-        let certain_column = named.or_else(|| only_measure(survey, &unused_columns, &varying));
+        let mut certain_column = named.or_else(|| only_measure(survey, &unused_columns, &varying));
+        if certain_column.is_none() && varying.is_empty() {
+            // Cells such as `14:30` are no numbers yet. Reading them says what is wrong with them.
+            certain_column = unused_columns.iter().copied().find(|&column| self.has_clock_durations(column));
+        }
         if let Some(y) = certain_column
             && let Some(kind) = wanted.kind.or_else(|| inferred_kind(curves, y))
         {
@@ -337,6 +342,13 @@ impl<'a> Planner<'a, '_> {
 
     fn name(&self, column: usize) -> &'a ColumnName {
         &self.survey.columns[column].name
+    }
+
+    /// Returns true for a column of times whose first cell is written like `14:30`.
+    fn has_clock_durations(&self, column: usize) -> bool {
+        let is_time = matches!(self.name(column).measure(), Some(Measure::Time | Measure::Latency));
+        let first = self.survey.table.column(column).first().and_then(CellValue::text).unwrap_or_default();
+        is_time && first.split_once(':').is_some_and(|(a, b)| a.parse::<u32>().is_ok() && b.parse::<f64>().is_ok())
     }
 
     /// Finds the amount that `--y` names without its statistic, as `--y tokens` names `tokens.mean`.

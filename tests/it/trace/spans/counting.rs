@@ -129,3 +129,15 @@ fn unrecovered_agent_error_fails_the_run() {
     spans.push(call("t/r/b", (2.0, 4.0)));
     assert_eq!(success(&spans), None);
 }
+
+#[test]
+fn reply_that_is_fetched_again_or_cached_is_not_billed() {
+    for (key, value) in [("gen_ai.operation.name", json!("fetch_response")), ("gen_ai.response.cached", json!(true))] {
+        let again = with(call("t/r/b", (3.0, 3.1)), key, value);
+
+        let traces = read(&[root("t/r", (0.0, 4.0)), call("t/r/a", (0.0, 2.0)), again]);
+
+        let (calls, input_tokens, _) = totals(&traces)[0];
+        assert_eq!((calls, input_tokens), (1, 1000), "{key}");
+    }
+}

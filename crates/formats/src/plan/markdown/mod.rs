@@ -58,6 +58,8 @@ const BULLET_TITLE_BYTES: usize = 40;
 const LEAD_IN_BYTES: usize = 80;
 /// Any other line is a lead-in if it names work and has fewer bytes than this.
 const BARE_LEAD_IN_BYTES: usize = 24;
+/// Words that start a remark between the items of a list.
+const NOTE_WORDS: &str = "note|notes|nb|important|warning|caution|tip|reminder";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum OutlineKind {
@@ -427,12 +429,26 @@ impl<'a> Outline<'a> {
         let has_children = node.end > index + 1;
         match node.kind {
             OutlineKind::Heading(_) => words::is_aside_heading(node.text, node.label),
-            OutlineKind::LeadIn => words::is_aside_heading(node.text, None),
+            OutlineKind::LeadIn => words::is_aside_heading(node.text, None) && !self.is_note_within_list(index),
             OutlineKind::Bullet if has_children && node.text.len() < BULLET_TITLE_BYTES => {
                 words::is_aside_heading(node.text, None)
             }
             _ => false,
         }
+    }
+
+    /// Returns true for a line such as `**Note:**` after which a numbered list goes on with its next number.
+    fn is_note_within_list(&self, index: usize) -> bool {
+        let node = &self.nodes[index];
+        let is_note = words::split(node.text).next().is_some_and(|word| words::is_listed(NOTE_WORDS, &word));
+        if !is_note || node.end == index + 1 {
+            return false;
+        }
+
+        // The node before the note can be a detail of the last item, so the outermost item counts.
+        let earlier = std::iter::once(index - 1).chain(self.ancestors(index - 1));
+        let last_item = earlier.filter(|&item| self.nodes[item].kind == OutlineKind::Numbered).last();
+        last_item.is_some_and(|item| lists::are_numbered_consecutively(self, &[item, index + 1]))
     }
 
     /// Returns the ancestors of a node, nearest first, without the root.

@@ -13,6 +13,8 @@ const FINISHED: &str = "done|complete|completed|finished|shipped|implemented|mer
 const UNFINISHED: &str =
     "not|partial|partially|mostly|almost|pending|progress|remaining|when|except|nicht|未|部分|待|미완|не готов";
 const STATUS_LABEL: &str = "status|state|estado|statut|статус|状态|狀態|状態|ステータス|상태";
+/// Words before "status" that keep it the status of the work itself, unlike "review" or "HTTP".
+const STATUS_QUALIFIERS: &str = "task|subtask|story|ticket|item|step|phase|milestone|work|implementation|completion|progress|current|overall|final";
 /// The marks of an open checkbox. The first one is empty, for `[ ]`.
 const OPEN_MARKS: &str = "|~|-|/|>|!|?|wip|todo|blocked";
 /// Words that cancel a mark of completion in a title, as in "(partially done)".
@@ -163,15 +165,40 @@ impl<'o, 'a> StatusReader<'o, 'a> {
 
     /// Returns whether a line such as `Status: done` says that the node is finished, or `None` without such a line.
     fn status_line(&self, index: usize) -> Option<bool> {
-        self.outline.introduction(index).iter().find_map(|line| {
-            let (label, value) =
-                line.text.split_once([':', '：']).filter(|(label, _)| label.len() < STATUS_LABEL_BYTES)?;
-            // Every ASCII word must mean "status". Other words are allowed, because the label may be in two languages.
-            let is_status = words::mentions(STATUS_LABEL, label)
-                && words::split(label).all(|word| !word.is_ascii() || words::is_listed(STATUS_LABEL, &word));
-            is_status.then(|| is_finished_value(value))
+        let outline = self.outline;
+        let in_introduction = outline.introduction(index).iter().find_map(|line| status_in(line.text));
+        // Outside a numbered task or phase, a heading "Status" introduces a report on many tasks.
+        if in_introduction.is_some() || outline.nodes[index].label.is_none() {
+            return in_introduction;
+        }
+
+        let children = (index + 1..outline.nodes[index].end).filter(|&child| outline.nodes[child].parent == index);
+        children.filter(|&child| outline.nodes[child].is_heading()).find_map(|heading| {
+            let title = outline.nodes[heading].text;
+            if is_status_label(title) {
+                return outline.introduction(heading).get(1).map(|line| is_finished_value(line.text));
+            }
+            status_in(title)
         })
     }
+}
+
+/// Returns whether a line such as `Task status: done` or `Status - done` says finished, or `None` for any other line.
+fn status_in(line: &str) -> Option<bool> {
+    let (label, value) = line.split_once([':', '：']).or_else(|| line.split_once(" - ")).or_else(|| line.split_once('—'))?;
+    is_status_label(label).then(|| is_finished_value(value))
+}
+
+fn is_status_label(label: &str) -> bool {
+    // "Current state" describes the product, so only the word "status" may have a qualifier.
+    let may_be_qualified = words::mentions("status", label);
+    // Words that are not ASCII are allowed, because the label may be in two languages.
+    let is_allowed = |word: String| {
+        !word.is_ascii()
+            || words::is_listed(STATUS_LABEL, &word)
+            || (may_be_qualified && words::is_listed(STATUS_QUALIFIERS, &word))
+    };
+    label.len() < STATUS_LABEL_BYTES && words::mentions(STATUS_LABEL, label) && words::split(label).all(is_allowed)
 }
 
 /// Recognises the headings "Done" and "Completed phases".

@@ -1,7 +1,7 @@
 //! Decides whether a table of calls is a pool: values give the items, and times give the slots. Times cannot show that
 //! the items are independent, so any sign against that leaves the pool as the second answer.
 
-use super::barriers::TaskKind;
+use super::barriers::{self, TaskKind, largest_stage};
 use super::forms::{self, FormFit};
 use super::labels::{LabelColumn, LabelUse};
 use super::prompts;
@@ -136,6 +136,10 @@ impl CallTable {
         }
 
         let (mut fit, tasks) = best?;
+        if self.is_forced && has_chance_barriers(&fit, tasks.len()) {
+            let kinds: Vec<TaskKind<'_>> = tasks.iter().map(|task| kinds[task.calls[0].step]).collect();
+            fit.barriers = barriers::of_loop(&kinds);
+        }
         let doubt = if self.is_forced { None } else { self.find_doubt(&columns, &fit, &tasks) };
         let mut possible_batches = None;
         for column in self.columns.iter().filter(|column| column.names_batches()) {
@@ -182,7 +186,12 @@ impl CallTable {
             )
         });
 
-        let runs = self.column(LabelUse::Run).filter(|column| column.value_count() > 1);
+        // A provider's id of each call must not displace a column that names the items.
+        let has_named_items = items.is_some_and(LabelColumn::names_items);
+        let runs = self.column(LabelUse::Run).filter(|column| {
+            let is_call_id = !column.is_stated && column.value_count() + column.blanks == calls.len();
+            column.value_count() > 1 && !(is_call_id && has_named_items)
+        });
         for required in runs.into_iter().chain(self.stated_items()) {
             if candidates.iter().any(|column| column.name == required.name) {
                 items = Some(required);
@@ -238,6 +247,13 @@ impl CallTable {
             None
         }
     }
+}
+
+/// Returns true if the barriers of a queue may only be idle times, or come from a few overlaps in a loop. They then must
+/// not override the user's statement that the tasks are independent.
+fn has_chance_barriers(fit: &FormFit, task_count: usize) -> bool {
+    let is_fragmented = !fit.is_full && 2 * largest_stage(&fit.barriers, task_count).len() < task_count;
+    fit.form == PoolForm::ItemQueue && !fit.barriers.is_empty() && (fit.slots == 1 || is_fragmented)
 }
 
 /// Returns the tasks that have another label than the task before, and start after all earlier tasks have ended.

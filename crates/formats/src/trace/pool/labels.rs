@@ -130,6 +130,11 @@ impl LabelColumn {
         self.has_any(STEP_WORDS) || self.has_only("id uuid")
     }
 
+    /// Returns true unless the name suggests workers, requests, calls or a mere counter.
+    pub(super) fn names_items(&self) -> bool {
+        !(self.names_workers() || self.names_requests() || self.names_calls() || self.names_counter())
+    }
+
     pub(super) fn names_batches(&self) -> bool {
         self.used_as == LabelUse::Batch || self.has_any(BATCH_WORDS)
     }

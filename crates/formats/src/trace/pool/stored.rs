@@ -201,7 +201,7 @@ impl StampSide {
 }
 
 impl Header {
-    pub(super) fn table_pool(&self) -> Option<TablePool> {
+    pub(in crate::trace) fn table_pool(&self) -> Option<TablePool> {
         TablePool::deserialize(self.extra.get(TABLE_POOL)?).ok()
     }
 

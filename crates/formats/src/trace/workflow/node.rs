@@ -66,6 +66,8 @@ pub(super) struct SpanNode {
     pub(super) ends_in_tool: bool,
     /// True for one execution of an agent, or of a node of a `LangGraph` graph.
     pub(super) is_run: bool,
+    /// True for a row of a table without roles. Its shape is unique, but does not stand for another kind of work.
+    pub(super) is_bare_row: bool,
 }
 
 impl SpanNode {

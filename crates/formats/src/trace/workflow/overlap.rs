@@ -155,7 +155,8 @@ fn opening_nodes(block: &[SpanNode]) -> &[SpanNode] {
 fn head_shapes(block: &[SpanNode]) -> BTreeSet<CallShape> {
     let opening = opening_nodes(block);
     let mut heads: BTreeSet<CallShape> = opening.iter().map(|node| node.shape).collect();
-    if heads.len() > 1 {
+    // Without roles, calls in a chain can have equal inputs just as well.
+    if heads.len() > 1 && !opening.iter().any(|node| node.is_bare_row) {
         heads.extend(queued_shapes(block, opening));
     }
     heads

@@ -22,6 +22,7 @@ use super::siblings::{add_tails, move_tools_after_call, separate_streamed_calls,
 use super::step::{StepClass, WorkflowStep, role_stem};
 use super::tasks::most_at_once;
 use crate::engine::Time;
+use crate::trace::pool::PoolDoubt;
 use crate::trace::model::{Operation, Quality, Trace, TraceStep};
 use crate::trace::span_tree::StoredSpan;
 
@@ -192,7 +193,10 @@ fn most_calls_at_once(trace: &Trace) -> usize {
 /// Returns true for a bare list of calls, in which no call is known to do the same work as another.
 fn lacks_roles(trace: &Trace, spans: &[StoredSpan]) -> bool {
     let is_flat = spans.iter().all(|span| span.parent.is_none() && span.role.is_none());
-    let has_agent_names = trace.quality("gen_ai.agent.name") == Some(Quality::Recorded);
+    // If the calls may be chains or a pool, one name for all of them does not tell which.
+    let is_open = trace.header.table_pool().is_some_and(|table| table.doubt == Some(PoolDoubt::NoItems));
+    let has_one_name = is_open && trace.header.agents.len() == 1;
+    let has_agent_names = trace.quality("gen_ai.agent.name") == Some(Quality::Recorded) && !has_one_name;
     if !is_flat || has_agent_names {
         return false;
     }
@@ -565,6 +569,7 @@ impl TreeBuilder<'_> {
             has_call,
             is_failed_call: has_call && !step.is_call,
             ends_in_tool: step.tools > 0,
+            is_bare_row: self.lacks_roles && trace.header.is_application(),
             ..SpanNode::default()
         };
         // A side call is only billed usage within another call, so it says nothing about the order of the work.

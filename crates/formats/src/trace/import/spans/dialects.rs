@@ -232,6 +232,7 @@ const ATTRIBUTES: KeyList = &[
     ("metadata.ls_max_tokens", SpanField::MaxTokens),
     ("cache_hit", SpanField::CacheHit),
     ("llm.cache_hit", SpanField::CacheHit),
+    ("gen_ai.response.cached", SpanField::CacheHit),
     ("thread_id", SpanField::Session),
     ("metadata.thread_id", SpanField::Session),
     ("session.id", SpanField::Session),

@@ -69,7 +69,8 @@ impl SpanKind {
             "retriever" | "retrieval" | "reranker" | "rerank" | "search_memory" | "create_memory" | "update_memory"
             | "upsert_memory" | "delete_memory" => SpanKind::Lookup,
             "embedding" | "embeddings" | "embedding.modelapi" | "ai.embed" | "ai.embedmany" => SpanKind::Embedding,
-            "chain" | "task" | "guardrail" | "evaluator" | "prompt" | "parser" | "create_agent" => SpanKind::Other,
+            // `fetch_response` returns an earlier reply again, with the token counts of that call.
+            "chain" | "task" | "guardrail" | "evaluator" | "prompt" | "parser" | "create_agent" | "fetch_response" => SpanKind::Other,
             _ => return None,
         })
     }

@@ -97,6 +97,17 @@ fn split_by_other_columns(source: &MappedTable<'_>, sets: Vec<Vec<usize>>, compa
     sets.into_iter().flat_map(|rows| repeated_keys(rows.into_iter(), cells_of)).collect()
 }
 
+/// Returns true if calls at several times all have the same duration, as with a mock or an estimated latency. Workers that
+/// start together then stay in step, and write identical rows.
+fn are_durations_constant(groups: &[Vec<TimedRow>]) -> bool {
+    let mut rows = groups.iter().flatten();
+    let Some(first) = rows.next() else { return false };
+    let duration = first.end - first.start;
+    duration > Time::ZERO
+        && rows.clone().all(|row| row.end - row.start == duration)
+        && rows.any(|row| row.start != first.start)
+}
+
 /// Returns true if the durations are so precise that two real calls do not agree in them.
 fn are_durations_distinctive(groups: &[Vec<TimedRow>]) -> bool {
     let durations = groups.iter().flatten().map(|row| row.end - row.start);
@@ -123,7 +134,7 @@ fn merge_copies(source: &MappedTable<'_>, groups: &mut [Vec<TimedRow>], context:
     if !without_id.is_empty() && (source.has(StepField::Start) || source.has(StepField::End)) {
         let are_distinctive = are_durations_distinctive(groups);
         let identical = split_by_other_columns(source, without_id, !are_distinctive);
-        if are_distinctive || are_precise_pairs(groups, &identical) {
+        if !are_durations_constant(groups) && (are_distinctive || are_precise_pairs(groups, &identical)) {
             copies.extend(identical);
         } else {
             has_warned = warn_of_identical_rows(source, &identical, context);
