@@ -319,6 +319,7 @@ fn too_many_tasks(count: u64) -> String {
 
 /// Returns 1 minus each serial share, rounded to 12 decimals, so that 1 - 0.9 equals a written 0.1.
 fn parallel_fractions(serial_shares: &str) -> Result<Vec<f64>, Problems> {
+    typed_counts::refuse_decimal_comma(serial_shares).map_err(|why| invalid("serial", &why))?;
     let shares = parse_values("serial", serial_shares, quantity::fraction)?;
     Ok(shares.iter().map(|share| ((1.0 - share) * 1e12).round() / 1e12).collect())
 }

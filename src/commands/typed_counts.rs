@@ -57,3 +57,16 @@ pub(crate) fn refuse_thousands_after_point(value: &str) -> Result<(), String> {
     }
     Ok(())
 }
+
+/// Refuses a list of two values that is more likely one number with a decimal comma: `0,1`, `2,5%` or `1,5s`. A list from
+/// zero to a value with a unit, such as `0,50%`, is common and stays a list.
+pub(crate) fn refuse_decimal_comma(value: &str) -> Result<(), String> {
+    let Some((whole, rest)) = value.trim().split_once(',') else { return Ok(()) };
+    let unit = rest.trim_start_matches(|character: char| character.is_ascii_digit());
+    let has_digits = whole.parse::<u32>().is_ok() && unit.len() < rest.len();
+    let is_unit = unit == "%" || unit.chars().all(char::is_alphabetic);
+    if !has_digits || !is_unit || (whole == "0") != unit.is_empty() {
+        return Ok(());
+    }
+    Err(format!("{value} is ambiguous; write {whole}.{rest} for one number, or '{whole}{unit}, {rest}' for two values"))
+}

@@ -264,11 +264,14 @@ fn print_two_times(console: &Console, args: &FitArgs, table: &MeasuredTable, tim
             console.tell(Note::warning("fit", warning));
         }
     }
+    if !args.law.is_empty() || args.robust {
+        console.note("--law and --robust have no effect, because two team sizes determine no law");
+    }
     if !console.is_prose() {
         console.note("two team sizes determine no law; the serial fraction is by Karp and Flatt, as in brooks infer-p");
     }
 
-    console.emit_with_footer(&TwoSizes { times, column: size_column }, None, None)?;
+    console.emit_with_footer(&TwoSizes { times, column: size_column, predict: &args.predict }, None, None)?;
     if args.svg.is_some() || args.page.html.is_some() {
         console.status("no picture written: two team sizes have no curve");
     }

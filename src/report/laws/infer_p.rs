@@ -82,8 +82,13 @@ impl TwoTimes {
         karp_flatt::parallel_fraction_range(self.speedup(), self.n)
     }
 
-    /// Builds a table of predicted times by Amdahl's law, with one row per team size.
-    pub(crate) fn table(&self) -> Table {
+    /// Returns the time of a team by Amdahl's law.
+    fn time_at(&self, n: f64) -> f64 {
+        self.one / amdahl::speedup(1.0 - self.serial_fraction(), n)
+    }
+
+    /// Builds a table of predicted times by Amdahl's law, with a row for the usual sizes and for the `wanted` ones.
+    fn table(&self, wanted: &[f64]) -> Table {
         let columns = vec![
             Column::number("agents", "n"),
             Column::number("makespan_s", "time"),
@@ -97,13 +102,14 @@ impl TwoTimes {
         let mut sizes = TABLE_SIZES.to_vec();
         sizes.push(self.n);
         sizes.retain(|&n| n <= largest_size);
+        sizes.extend(wanted);
         sizes.sort_by(f64::total_cmp);
         sizes.dedup();
 
         let p = 1.0 - self.serial_fraction();
         for n in sizes {
             let speedup = amdahl::speedup(p, n);
-            let time = self.one / speedup;
+            let time = self.time_at(n);
             let is_measured = n.total_cmp(&self.n).is_eq() || n.total_cmp(&1.0).is_eq();
             table.push(vec![
                 Cell::count(n as u64),
@@ -117,21 +123,21 @@ impl TwoTimes {
     }
 
     /// Returns JSON for programs.
-    pub(crate) fn to_json(self) -> Value {
+    fn to_json(self, wanted: &[f64]) -> Value {
         let e = self.serial_fraction();
         let (low, high) = self.range();
         let limit = if e < ROUNDING_ERROR { Value::Null } else { (1.0 / e).into() };
         json!({
             "t1_s": self.one, "tn_s": self.team, "agents": self.n as u64, "speedup": self.speedup(),
             "serial_fraction": e, "parallel_fraction": 1.0 - e, "parallel_fraction_if_5_percent_off": [low, high],
-            "limit": limit, "predicted": self.table().to_json(),
+            "limit": limit, "predicted": self.table(wanted).to_json(),
         })
     }
 
     /// Adds the table of other sizes and its caveats below an answer.
-    fn with_predictions(&self, mut document: Document) -> Document {
+    fn with_predictions(&self, mut document: Document, wanted: &[f64]) -> Document {
         let (low, high) = self.range();
-        document.gap().table(self.table(), TableFit::Whole).gap().lines([
+        document.gap().table(self.table(wanted), TableFit::Whole).gap().lines([
             format!("If each time is off by up to 5 %, p is between {low:.3} and {high:.3}.").as_str(),
             "Two times cannot separate serial work from overhead that grows with the team, such as waiting and merging.",
             "With such overhead, larger teams gain less than the table shows. Time a third team size and run brooks fit.",
@@ -153,15 +159,15 @@ impl Report for TwoTimes {
 
         let mut document = Document::default();
         document.headline([answer, self.limit_in_words()]);
-        self.with_predictions(document)
+        self.with_predictions(document, &[])
     }
 
     fn json(&self) -> Value {
-        self.to_json()
+        self.to_json(&[])
     }
 
     fn csv(&self) -> String {
-        self.table().to_csv()
+        self.table(&[]).to_csv()
     }
 }
 
@@ -169,16 +175,23 @@ impl Report for TwoTimes {
 pub(crate) struct TwoSizes<'a> {
     pub(crate) times: TwoTimes,
     pub(crate) column: &'a str,
+    /// The sizes of `--predict`.
+    pub(crate) predict: &'a [f64],
 }
 
 impl Report for TwoSizes<'_> {
     fn document(&self, _: Detail) -> Document {
-        let size = VerdictWords { x: self.column, y: "" }.size_in_words(self.times.n as u64);
+        let words = VerdictWords { x: self.column, y: "" };
+        let size = words.size_in_words(self.times.n as u64);
         let speedup = number::precise_speedup(self.times.speedup());
         let serial = self.times.serial_fraction();
 
-        let mut document = Document::default();
-        document.wrapped_headline([
+        let mut lines = Vec::new();
+        for &n in self.predict {
+            let time = number::seconds(self.times.time_at(n));
+            lines.push(format!("Predicted for {}, if Amdahl's law holds: {time}.", words.size(n)));
+        }
+        lines.extend([
             format!("The speedup at {size} is {speedup}. Two sizes are too few to single out a law."),
             format!(
                 "If Amdahl's law holds, {} of the work is serial, so the parallel share is p = {:.3}.",
@@ -187,14 +200,17 @@ impl Report for TwoSizes<'_> {
             ),
             sentence(&self.times.limit_in_words()),
         ]);
-        self.times.with_predictions(document)
+
+        let mut document = Document::default();
+        document.wrapped_headline(lines);
+        self.times.with_predictions(document, self.predict)
     }
 
     fn json(&self) -> Value {
-        self.times.json()
+        self.times.to_json(self.predict)
     }
 
     fn csv(&self) -> String {
-        self.times.csv()
+        self.times.table(self.predict).to_csv()
     }
 }

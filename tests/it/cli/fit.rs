@@ -411,3 +411,15 @@ fn times_are_divided_only_by_counts_of_work() {
         assert!((found - speedup).abs() < 1e-9, "{names} {rows} {flags}: {found}");
     }
 }
+
+#[test]
+fn predict_works_with_two_sizes() {
+    // A tenth of the work is serial, so 90 workers take 10 s + 90 s / 90.
+    let fit = |options: &str| {
+        let table = b"workers,seconds\n1,100\n2,55\n";
+        crate::support::binary::brooks(&format!("fit - --predict 90 {options}")).stdin(table).run().done()
+    };
+
+    assert!(fit("").starts_with("Predicted for 90 workers, if Amdahl's law holds: 11.0 s."), "{}", fit(""));
+    assert!(fit("--format csv").lines().any(|row| row.starts_with("90,11")));
+}

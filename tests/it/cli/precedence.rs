@@ -215,3 +215,17 @@ fn refusal_of_a_fitted_profile_names_a_setting_that_works() {
     brooks(line).run().fails(2, setting);
     brooks(&format!("{line} {setting} --set diagnosis.runs=0")).run().exits(0);
 }
+
+#[test]
+fn rate_limit_none_removes_the_limit_of_a_recording() {
+    let seconds = |options: &str| {
+        let line = format!("sweep traces/run.jsonl -n 60 -r 2 --set diagnosis.runs=0 --format json {options}");
+        brooks(&line).run().json()["rows"][0]["makespan_s.mean"].as_f64().unwrap()
+    };
+    let unlimited = seconds("--set rate_limits=[]");
+
+    assert!(seconds("") > 2.0 * unlimited);
+    for options in ["--rate-limit none", "--rate-limit none,5", "--rate-limit none --rate-limit tokens=9M"] {
+        assert!((seconds(options) - unlimited).abs() < 1e-6, "{options}");
+    }
+}

@@ -117,3 +117,23 @@ fn unknown_key_of_a_step_gets_a_suggestion_from_the_keys_of_steps() {
     run("count").fails(2, "did you mean \"items\"?");
     assert!(!run("seed").exits(2).stderr.contains("did you mean"));
 }
+
+#[test]
+fn list_that_may_be_a_decimal_comma_is_refused_with_both_spellings() {
+    for (flag, typed, number, list) in [
+        ("--error-rate", "0,1", "0.1", "0, 1"),
+        ("--conflict-probability", "0,05", "0.05", "0, 05"),
+        ("--serial", "2,5%", "2.5%", "2%, 5%"),
+        ("--spread", "0,5", "0.5", "0, 5"),
+        ("--latency", "1,5s", "1.5s", "1s, 5s"),
+    ] {
+        let run = |value| {
+            let latency = if flag == "--latency" { &[][..] } else { &["--latency", "1s"] };
+            brooks(&[&["sweep", "--tasks", "2", "-n", "1", "-r", "2", "--dry-run", flag, value], latency].concat()[..]).run()
+        };
+
+        run(typed).fails(2, &format!("write {number} for one number, or '{list}' for two values"));
+        run(number).done();
+        assert!(!run(list).stderr.contains("ambiguous"), "{flag} {list}");
+    }
+}

@@ -15,6 +15,10 @@ pub const MODEL_AXIS: &str = "team.model";
 /// Path of the architecture.
 pub(in crate::scenario) const ARCHITECTURE: &str = "architecture";
 
+const RATE_LIMITS: &str = "rate_limits";
+/// The start of the path of a key in the first rate limit.
+const FIRST_LIMIT: &str = "rate_limits[0].";
+
 /// Keys, each with the keys of its section that mean nothing without it and are removed together with it.
 const COMPANIONS: [(&str, &[&str]); 4] = [
     ("checkpoint", &["checkpoint_cost"]),
@@ -45,8 +49,12 @@ pub(in crate::scenario) fn put(root: &mut Node, path: &str, mut value: Node) -> 
     }
     spell_out_repeats(root, path)?;
 
-    if is_none(&value) && switch_off(root, path) {
+    if is_none(&value) && switch_off(root, path, &value) {
         return Ok(());
+    }
+
+    if path.starts_with(FIRST_LIMIT) && root.key(RATE_LIMITS).is_some_and(|limits| limits.kind == NodeKind::List(Vec::new())) {
+        root.remove("", &|key| key == RATE_LIMITS);
     }
 
     typed_numbers::convert_at(&mut value, &SCENARIO, path);
@@ -79,7 +87,7 @@ pub(in crate::scenario) fn order_outer_first(settings: &mut [(String, &Node)]) {
 }
 
 /// Handles the value `none` at `path`. Returns false if `none` must be set like any other value.
-fn switch_off(root: &mut Node, path: &str) -> bool {
+fn switch_off(root: &mut Node, path: &str, value: &Node) -> bool {
     if let Some((entry_path, name)) = path.rsplit_once('.')
         && entry_path.starts_with("workload.workflow[")
         && OPTIONAL_ENTRY_KEYS.contains(&name)
@@ -94,8 +102,24 @@ fn switch_off(root: &mut Node, path: &str) -> bool {
         remove_with_companions(root, path);
         return true;
     }
+
     // Lifting a limit of a scenario that has no rate limits must not create one.
-    path.starts_with("rate_limits[0].") && root.key("rate_limits").is_none()
+    let is_unlimited = root.key(RATE_LIMITS).is_none_or(|limits| limits.kind == NodeKind::List(Vec::new()));
+    if !path.starts_with(FIRST_LIMIT) || !is_unlimited {
+        return false;
+    }
+    // Any stated limit replaces those of a log, so `none` must do so too.
+    if path.ends_with("_per_minute") && may_have_logged_limits(root) {
+        return root.set(RATE_LIMITS, Node { kind: NodeKind::List(Vec::new()), ..*value }).is_ok();
+    }
+    true
+}
+
+/// Returns true if the work is a recording, or the agents have a profile that may have been learned from one.
+fn may_have_logged_limits(root: &Node) -> bool {
+    let is_recorded = root.get("workload.workflow").is_some_and(|workflow| workflow.text().is_some());
+    let mut profile_names = ["team.profile", "team.profile.base"].into_iter().filter_map(|path| root.get(path)?.text());
+    is_recorded || profile_names.any(|name| name.contains(['.', '/'])) || root.get("team.profile.rate_limit").is_some()
 }
 
 /// Returns the distribution at `key` after its `part`, which is `mean` or `cv`, is set to `value`.
