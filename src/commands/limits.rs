@@ -28,7 +28,8 @@ impl TypedLimits {
             limits.deadline = Some(parse_deadline(text).map_err(|why| invalid("deadline", &why))?);
         }
         if let Some(text) = &self.budget {
-            let has_prices = file.scenario()?.has_prices();
+            let sweeps_prices = file.axes().iter().any(|axis| axis.path.split('.').any(|key| key == "prices"));
+            let has_prices = sweeps_prices || file.scenario()?.has_prices();
             limits.budget = Some(parse_budget(text, has_prices).map_err(|why| invalid("budget", &why))?);
         }
         Ok(limits)

@@ -141,7 +141,7 @@ pub(in crate::cli) fn file_of(extensions: &'static [&'static str]) -> impl Typed
 /// Prices of recorded calls.
 #[derive(Clone, Debug, Default, Args)]
 pub(crate) struct PriceArgs {
-    /// Price file: YAML, or the JSON of LiteLLM or models.dev [default: built-in list prices]
+    /// Prices to add to the built-in ones: YAML, or the JSON of LiteLLM or models.dev
     #[arg(long, value_name = "FILE")]
     pub prices: Option<PathBuf>,
 }

@@ -11,7 +11,7 @@ use crate::problem::Note;
 use crate::scenario::PriceFile;
 use crate::trace::{Bill, BillCheck, BilledCalls, Trace};
 
-/// Returns the price table in a file, or the built-in one.
+/// Returns the built-in price table, with the prices in a file added to it.
 pub(in crate::cli) fn table(path: Option<&Path>) -> Result<Cow<'static, PriceFile>, Failure> {
     let Some(path) = path else { return Ok(Cow::Borrowed(PriceFile::built_in())) };
     let mut bytes = Vec::new();
@@ -19,7 +19,7 @@ pub(in crate::cli) fn table(path: Option<&Path>) -> Result<Cow<'static, PriceFil
     let limit = PriceFile::MAX_BYTES as u64 + 1;
     let read = regular_file::open(path).and_then(|file| file.take(limit).read_to_end(&mut bytes));
     read.map_err(|error| Failure::Io { path: path.to_owned(), error })?;
-    Ok(Cow::Owned(PriceFile::parse(&path.display().to_string(), &bytes)?))
+    Ok(Cow::Owned(PriceFile::parse(&path.display().to_string(), &bytes)?.added_to(PriceFile::built_in())))
 }
 
 /// Bills the runs of one command, and collects what the user must know about their prices.
@@ -58,7 +58,7 @@ impl Billing {
 
     /// Prints the source of the prices, inexact matches, and models without a price.
     pub(in crate::cli) fn print_notes(&self, console: &Console) {
-        let source = if self.is_built_in { PriceFile::source_note(&self.calls) } else { None };
+        let source = if self.is_built_in { PriceFile::source_note(&self.calls) } else { self.table.fallback_note(&self.calls) };
         for note in source.map(|text| Note::new("prices", text)).into_iter().chain(self.caveats()) {
             console.tell(note);
         }

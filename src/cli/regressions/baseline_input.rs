@@ -161,7 +161,9 @@ impl BaselineInput {
         let requests = if file.has_recorded_steps() { collector.into_requests() } else { Vec::new() };
         let has_recorded_calls = recording.is_some() || file.has_recorded_steps();
         let prices = match prices {
-            Some(path) if has_recorded_calls => Some((path.to_owned(), prices::table(Some(path))?.into_owned())),
+            Some(path) if has_recorded_calls => {
+                Some((path.to_owned(), prices::table(Some(path))?.into_owned().added_to(built_ins.prices())))
+            }
             _ => None,
         };
         let keeps_task_names = stored.is_some_and(|stored| stored.details.run.is_none());
@@ -288,15 +290,19 @@ impl BaselineInput {
         }
 
         details.built_in = UsedBuiltIns::new(&file);
-        // `--prices` replaces the built-in prices. Without it, the baseline also stores the built-in values that the
-        // written scenario and the recording use.
-        if price_table.is_none() {
+        let session = self.recording.as_ref().and_then(trace_of_session);
+        let list_priced = if let Some(table) = &price_table {
+            let mut models = called_models(recorded_traces(&file).iter().chain(session));
+            models.retain(|model| table.falls_back(model));
+            models
+        } else {
             if let Some(written) = &written {
                 details.built_in.add(written);
             }
-            if let Some(recording) = &self.recording {
-                add_session_models(&mut details.built_in, recording, &file);
-            }
+            called_models(session.into_iter())
+        };
+        for model in list_priced {
+            details.built_in.add_model(file.built_ins(), model);
         }
         let input = CheckedInput {
             origin: if self.recording.is_some() { InputOrigin::Recording } else { origin_of(&source.scenario, &file) },
@@ -416,18 +422,19 @@ fn read_recording(
     })
 }
 
-/// If the recording is a session (of a coding agent or a task board, rather than an application's requests), adds the
-/// built-in prices of the models that it called to `used`.
-fn add_session_models(used: &mut UsedBuiltIns, recording: &Recording, file: &ScenarioFile) {
-    let trace = match (&recording.scenario.session, recording.scenario.kind.attempts()) {
-        (Some(session), _) => &session.trace,
-        (None, Some(log)) => log.trace(),
-        (None, None) => return,
-    };
-    let models: BTreeSet<_> = trace.steps.iter().filter_map(|step| trace.model_of(step)).collect();
-    for model in models {
-        used.add_model(file.built_ins(), model);
+/// Returns the trace of a recording that is a session of a coding agent or a task board, rather than an application's
+/// requests.
+fn trace_of_session(recording: &Recording) -> Option<&Trace> {
+    match (&recording.scenario.session, recording.scenario.kind.attempts()) {
+        (Some(session), _) => Some(&session.trace),
+        (None, log) => Some(log?.trace()),
     }
+}
+
+fn called_models<'a>(traces: impl Iterator<Item = &'a Trace>) -> Vec<&'a str> {
+    let models: BTreeSet<&str> =
+        traces.flat_map(|trace| trace.steps.iter().filter_map(|step| trace.model_of(step))).collect();
+    models.into_iter().collect()
 }
 
 /// Returns the built-in profiles and prices that `stored` was recorded with. Without a baseline, returns today's.

@@ -75,12 +75,11 @@ impl SeriesInput {
 
         // The baseline keeps the built-in prices, so that a new price list is not taken for a regression.
         let built_ins = built_ins_of(stored)?;
-        let table = if prices.is_some() { &*billing.table } else { built_ins.prices() };
+        let own_table = prices.map(|_| billing.table.clone().into_owned().added_to(built_ins.prices()));
+        let table = own_table.as_ref().unwrap_or(built_ins.prices());
         let mut built_in = UsedBuiltIns::default();
-        if prices.is_none() {
-            for model in models {
-                built_in.add_model(&built_ins, model);
-            }
+        for model in models.into_iter().filter(|model| prices.is_none() || table.falls_back(model)) {
+            built_in.add_model(&built_ins, model);
         }
 
         let record = SeriesRecord::new(&curves, &|model| prices_in(table, model)).map_err(|size| {

@@ -313,3 +313,46 @@ fn reasoning_has_its_own_price_in_each_tier() {
         }
     }
 }
+
+const MIXED_LOG: &str = "start,duration_s,model,input_tokens,output_tokens\n0,1,mine,1000000,0\n2,1,gpt-4o,1000000,0\n";
+
+#[test]
+fn price_file_adds_to_the_built_in_prices() {
+    use crate::support::binary::brooks;
+    let prices = "models: { mine: { input: 1, output: 1 } }";
+    let folder = crate::support::files::project(&[("log.csv", MIXED_LOG), ("p.yaml", prices)]);
+    let run = |line: &str| brooks(&format!("{line} --prices p.yaml")).within(&folder).run();
+
+    // A million input tokens of gpt-4o cost $2.50.
+    for command in ["replay log.csv", "sweep log.csv -n 1"] {
+        let ran = run(command).fails(0, "for gpt-4o, which your table lacks");
+        assert!(ran.stdout.contains("$3.50"), "{command}: {}", ran.stdout);
+    }
+    assert!(run("sweep log.csv -n 1 --model gpt-4o").done().contains("$5.00"));
+
+    run("baseline record log.csv").done();
+    let baseline: serde_json::Value =
+        serde_json::from_slice(&std::fs::read(folder.path().join("baselines/log.json")).unwrap()).unwrap();
+    assert_eq!(baseline["built_in"]["prices"].as_object().unwrap().keys().collect::<Vec<_>>(), ["gpt-4o"]);
+}
+
+#[test]
+fn axis_of_models_takes_a_budget_in_dollars() {
+    // The four tasks cost $10 with gpt-4o, and $0.60 with gpt-4o-mini.
+    let job = "sweep --tasks 4 --latency 1s --input-tokens 1M --output-tokens 0 -n 1,4 -r 2 --budget 1usd --format json";
+
+    let answer = crate::support::binary::brooks(&format!("{job} --axis prices.model=gpt-4o,gpt-4o-mini")).run();
+
+    let chosen = &serde_json::from_str::<serde_json::Value>(&answer.stdout).expect(&answer.stderr)["chosen"];
+    assert_eq!(chosen.as_array().unwrap().len(), 1, "{chosen}");
+    assert!(chosen[0]["axes"].to_string().contains("gpt-4o-mini"), "{chosen}");
+}
+
+#[test]
+fn resold_model_in_a_log_gets_a_note() {
+    let folder = crate::support::files::project(&[("log.csv", &MIXED_LOG.replace("mine", "azure/gpt-4o"))]);
+
+    let ran = crate::support::binary::brooks("replay log.csv").within(&folder).run();
+
+    ran.fails(0, "azure/gpt-4o is billed at OpenAI's list price for gpt-4o, which a reseller may not charge");
+}

@@ -369,7 +369,9 @@ impl RunPicker {
         if calls as u64 >= limit {
             return Err(too_large(name, calls));
         }
-        let mut recording = self.build(kind, name, prices).map_err(|problems| {
+        // A baseline keeps the built-in prices that it was recorded with.
+        let prices = prices.map(|table| table.rebased(self.built_ins.prices()));
+        let mut recording = self.build(kind, name, prices.as_ref()).map_err(|problems| {
             let is_too_large = problems.list().iter().any(|problem| problem.code == "workload-limit");
             if is_too_large { too_large(name, calls) } else { problems }
         })?;

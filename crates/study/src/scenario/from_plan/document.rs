@@ -334,7 +334,7 @@ impl PlanScenario {
         let prices = settings.recorded_prices.unwrap_or(list_prices);
 
         let name = if PriceFile::is_alias(model) { entry.name } else { model };
-        let origin = describe_price_origin(name, table, settings);
+        let origin = describe_price_origin(name, table, model, settings);
         // Recorded prices are means, which already include the tiers.
         let tiers =
             if settings.recorded_prices.is_none() { tiers_entry(entry.prices, settings) } else { String::new() };
@@ -453,9 +453,9 @@ fn tiers_entry(list: &ModelPrices, settings: &PlanSettings) -> String {
 }
 
 /// Describes where the prices of a model come from, as in "mainly MODEL at API list prices of DATE".
-fn describe_price_origin(name: &str, table: &PriceFile, settings: &PlanSettings) -> String {
-    let source = if settings.prices.is_some() { "your prices" } else { "API list prices" };
-    let date = table.date().map_or_default(|date| format!(" of {date}"));
+fn describe_price_origin(name: &str, table: &PriceFile, model: &str, settings: &PlanSettings) -> String {
+    let source = if settings.prices.is_some() && !table.falls_back(model) { "your prices" } else { "API list prices" };
+    let date = table.table_of(model).date().map_or_default(|date| format!(" of {date}"));
     let mainly = if settings.recorded_prices.is_some() { "mainly " } else { "" };
     printable(&format!("{mainly}{name} at {source}{date}"))
 }

@@ -6,7 +6,7 @@ mod notes;
 mod parse;
 
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 use crate::problem::one_line;
 use crate::problem::suggest::suggestion;
@@ -30,6 +30,8 @@ pub struct PriceFile {
     matches_prefixes: bool,
     /// True for a public catalogue, in which several providers offer the same model.
     has_offers: bool,
+    /// The table for the models that this one lacks.
+    fallback: Option<Arc<PriceFile>>,
 }
 
 /// Entry of a price table that applies to a model.
@@ -57,6 +59,32 @@ impl PriceFile {
             PriceFile { date, ..PriceFile::new(models) }
         });
         &TABLE
+    }
+
+    /// Returns the table with the prices of `base` for every model that it does not list.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn added_to(self, base: &PriceFile) -> PriceFile {
+        PriceFile { fallback: Some(Arc::new(base.clone())), ..self }
+    }
+
+    /// Returns a copy that adds to `base`, if this table adds to another one.
+    pub(crate) fn rebased(&self, base: &PriceFile) -> PriceFile {
+        if self.fallback.is_some() { self.clone().added_to(base) } else { self.clone() }
+    }
+
+    /// Returns true if the table leaves this model to the one that it adds to.
+    #[doc(hidden)]
+    pub fn falls_back(&self, model: &str) -> bool {
+        self.fallback.is_some() && self.entry(model).is_none()
+    }
+
+    /// Returns the table that decides the price of a model.
+    pub(super) fn table_of(&self, model: &str) -> &PriceFile {
+        match &self.fallback {
+            Some(fallback) if self.falls_back(model) => fallback,
+            _ => self,
+        }
     }
 
     /// Returns a copy in which a model has these prices, or is removed if `prices` is `None`.
@@ -105,7 +133,7 @@ impl PriceFile {
                 spellings.entry(spelling).or_insert(index);
             }
         }
-        PriceFile { models, spellings, date: None, matches_prefixes: false, has_offers: false }
+        PriceFile { models, spellings, date: None, matches_prefixes: false, has_offers: false, fallback: None }
     }
 
     /// Returns the name and the base prices of each model.
@@ -123,7 +151,7 @@ impl PriceFile {
     /// latest models of their families. A user's YAML file falls back to the longest entry that the name starts with.
     /// A local model, such as `ollama/NAME`, has no API price unless the table lists exactly that name.
     pub fn find(&self, model: &str) -> Option<PriceMatch<'_>> {
-        let found = self.entry(model)?;
+        let found = self.table_of(model).entry(model)?;
         let is_exact_name = found.name == model;
         let is_api_price_for_local_model = found.prices.terms.api_only && model_name::is_local(model);
         if is_api_price_for_local_model && !is_exact_name { None } else { Some(found) }
@@ -187,7 +215,7 @@ impl PriceFile {
             ));
         }
 
-        if !self.has_offers || entry == model {
+        if !self.table_of(model).has_offers || entry == model {
             return None;
         }
         let offers = self.models.iter().filter(|(name, _)| model_name::is_same(name, entry));
@@ -208,7 +236,7 @@ impl PriceFile {
     pub(crate) fn reseller_note(&self, model: &str) -> Option<String> {
         let PriceMatch { name: entry, prices, .. } = self.find(model)?;
         // A user's own table need not hold list prices, and `prefix_note` covers the offers of a catalogue.
-        if self.has_offers || !prices.terms.api_only || entry == model {
+        if self.table_of(model).has_offers || !prices.terms.api_only || entry == model {
             return None;
         }
 

@@ -16,6 +16,16 @@ impl PriceFile {
         table.bills_any(billed).then(|| format!("costs use API list prices of {date}; --prices FILE replaces them"))
     }
 
+    /// Returns a note on the called models that a user's table leaves to the built-in one.
+    #[doc(hidden)]
+    pub fn fallback_note(&self, billed: &BilledCalls) -> Option<String> {
+        let mut models: Vec<&String> = billed.models.keys().chain(billed.embeddings.keys()).collect();
+        models.retain(|model| self.falls_back(model) && self.recorded_model_prices(model).is_some());
+        let date = self.table_of(models.first()?).date()?;
+        let names: Vec<String> = models.into_iter().map(|model| display_name(model)).collect();
+        Some(format!("costs use API list prices of {date} for {}, which your table lacks", names.join(", ")))
+    }
+
     /// Compares recorded calls at these prices with the figures that their log states.
     #[doc(hidden)]
     pub fn check_bill(&self, billed: &BilledCalls) -> BillCheck {
@@ -111,7 +121,7 @@ impl PriceFile {
         }
         let Some(prices) = self.find(model).map(|found| found.prices) else { return Vec::new() };
 
-        let mut notes = Vec::from_iter(self.prefix_note(model));
+        let mut notes = Vec::from_iter(self.prefix_note(model).or_else(|| self.reseller_note(model)));
         for (tier, &calls) in used.calls.iter().filter(|(tier, _)| tier_factor(**tier, prices).is_none()) {
             let tier = match tier {
                 ServiceTier::Fast => "fast mode or the priority tier",

@@ -103,7 +103,7 @@ impl Resolver<'_> {
         found.map(|found| found.prices.clone())
     }
 
-    /// Returns the prices of a model in a price file. A file with only one model needs no name.
+    /// Returns the prices of a model in a price file, or else in the built-in table. A file with only one model needs no name.
     fn prices_from_file(&mut self, file: &Node, model: Option<&Node>, path: &str) -> Option<ModelPrices> {
         let file_name = file.text()?;
         let bytes = self.read_file(file_name, file.line, &format!("{path}.file"))?;
@@ -120,7 +120,7 @@ impl Resolver<'_> {
             (None, [only]) => only,
             _ => model.and_then(Node::text).unwrap_or_default(),
         };
-        if let Some(found) = table.find(wanted) {
+        if let Some(found) = table.find(wanted).or_else(|| self.built_ins.prices().find(wanted)) {
             return Some(found.prices.clone());
         }
 
