@@ -64,9 +64,9 @@ pub(in crate::cli) fn calibrate(console: &Console, args: &CalibrateArgs, matches
             return Err(Failure::Usage("--method tool-loop: no recording uses tools; leave the option out".to_owned()));
         }
     } else if recordings.suit_only_a_call_profile() || (!has_team_options && recordings.are_concurrent_samples()) {
-        // With tools in the log, `--method` is what has made each call a task.
-        if has_team_options || (has_method && !recordings.method_hides_tools) {
-            console.note("--agents, --method and --no-correction do not apply to a log of calls");
+        // `--method` does apply: it makes each call a task.
+        if has_team_options {
+            console.note("--agents and --no-correction do not apply to a log of calls");
         }
         recordings.find_pool(&kinds, args.model.as_deref());
         let mut profile = calls::learn(console, args, &recordings.calls, recordings.outcome, has_method)?;

@@ -40,3 +40,12 @@ fn explain_command_lists_the_keys_of_list_elements() {
     }
     assert_eq!(done("explain team.members[1].profile.error_rate"), done("explain team.profile.error_rate"));
 }
+
+#[test]
+fn role_that_is_a_tool_is_refused_with_the_key_that_works() {
+    let scenario = b"name: job\nworkload: { workflow: [{ role: work, time: 2s }] }\n";
+    let run = |key: &str| crate::support::binary::brooks(&format!("run - --set {key}=0.5")).stdin(scenario).run();
+
+    run("roles.work.time_factor").fails(2, "as in tools.work.time_factor");
+    run("tools.work.time_factor").done();
+}

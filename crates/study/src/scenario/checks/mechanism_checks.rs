@@ -179,7 +179,7 @@ fn check_calls(rules: &Mechanisms, (pacing, consistency): (Pacing, Consistency),
     });
     if waits_in_call && is_reviewed {
         let message = "a reply keeps its locks during its review, and the reviewers may wait for them".to_owned();
-        report("verification.by", message, "author or lead, or a lock without \"acquire\"");
+        report("verification.by", message, "self or lead, or a lock without \"acquire\"");
     }
 }
 

@@ -32,7 +32,7 @@ pub(in crate::scenario) static WORKLOAD: Section = Section {
         key("lattice", Expects::Section(&LATTICE), "", "Several loosely coupled chains."),
         key("stream", Expects::Section(&STREAM), "", "Independent tasks that arrive one by one."),
         key("tasks", Expects::ListOf(&Expects::Section(&TASK)), "", "A list of tasks."),
-        key("file", Expects::File, "", "A task file of arXiv 2603.12229 (JSON)."),
+        key("file", Expects::File, "", "A plan, such as a Markdown checklist or a table of tasks."),
         key("trace", Expects::Recording, "", "Tasks of a recorded run."),
         WORKFLOW,
         ITEMS,

@@ -51,7 +51,12 @@ impl Resolver<'_> {
         let roles = known.roles();
         for (key, node) in entries {
             let name = role_key(&key.name);
-            if !roles.iter().any(|role| names_role(&name, role)) {
+            let is_role = roles.iter().any(|role| names_role(&name, role));
+            if !is_role && known.tools().iter().any(|(tool, _)| tool.name == name) {
+                let message = format!("{} is a tool, because it has no tokens", quoted(&key.name));
+                let expected = format!("tools.{name}, as in tools.{name}.time_factor");
+                self.report("unknown-name", key.line, &format!("roles.{}", key.name), message, &expected);
+            } else if !is_role {
                 let valid_names = roles.iter().map(|role| role_key(role)).collect();
                 self.report_unknown_step("roles", key, "no call has the role", valid_names);
             }
