@@ -529,3 +529,13 @@ fn single_runs_on_different_models_are_not_repeats() {
 
     run(&folder, "sweep run.jsonl").fails(2, "different models");
 }
+
+#[test]
+fn columns_of_a_series_are_unique() {
+    for options in ["", "--brief"] {
+        let csv = crate::support::binary::done(&format!("sweep traces/debate.jsonl --format csv {options}"));
+
+        let header: Vec<&str> = csv.lines().next().unwrap().split(',').collect();
+        assert_eq!(header.iter().collect::<std::collections::BTreeSet<_>>().len(), header.len(), "{header:?}");
+    }
+}

@@ -189,7 +189,7 @@ fn legend(answer: &SeriesAnswer) -> Vec<String> {
 
     if let Some(curve) = answer.curves.iter().find(|curve| curve.has_estimates()) {
         sentences.push(match curve.series.work() {
-            WorkKind::Grows => "In tests, estimates were typically 8 % off in cost and 12 % in time.".to_owned(),
+            WorkKind::Grows => "In tests, estimates were typically 12 % off in cost and 22 % in time.".to_owned(),
             WorkKind::Fixed => "Estimates simulate a pool of workers over the same calls.".to_owned(),
         });
     }
