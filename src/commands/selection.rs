@@ -295,7 +295,7 @@ impl Job {
         let (result, rows, larger_teams, mut size_search) = match sizes {
             TriedSizes::Listed { .. } => {
                 let (result, rows) = optimal_with_rows(&self.file, question, deadline_of, progress, sweep_runs)?;
-                let larger_teams = if is_workflow { None } else { result.larger_teams(Some(&self.file)) };
+                let larger_teams = if is_workflow { None } else { result.tested_larger_teams(&self.file) };
                 (result, rows, larger_teams, None)
             }
             TriedSizes::Searched { grid, lists_every_team } => {

@@ -454,6 +454,9 @@ fn describe_larger_teams(result: &OptimalResult, larger: LargerTeams, asked_by: 
         LargerTeams::RateLimited => {
             "Larger teams are unlikely to help, because the largest one tried already hits the rate limit.".to_owned()
         }
+        LargerTeams::LateWithoutRateLimit => {
+            "The rate limit holds back every larger team, but no team meets the deadline without it either.".to_owned()
+        }
         LargerTeams::LevelledOff => {
             "Larger teams are unlikely to help, because half the largest size is already about as fast.".to_owned()
         }

@@ -351,3 +351,13 @@ fn quality_just_below_99_percent_is_not_rounded_up() {
     let text = screen("sweep --tasks 1000 --error-rate 0.15 --axis agreement.of=1,7 -n 16 -r 10");
     assert!(text.contains("quality 98.8 %") || text.contains("quality 98.7 %"), "{text}");
 }
+
+#[test]
+fn no_rate_limit_is_offered_for_a_deadline_that_no_limit_meets() {
+    // Ten tasks in a row take 4m 00s, and half of all attempts fail.
+    let job = "sweep --tasks 40 --serial 25% --latency 24s --error-rate 0.5 --deadline 5m -r 20 --set diagnosis.runs=0";
+
+    let screen = brooks(&format!("{job} --rate-limit 4")).run().exits(1).stdout;
+
+    assert!(screen.contains("without it either") && !screen.contains("deadline needs"), "{screen}");
+}

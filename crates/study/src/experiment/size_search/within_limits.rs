@@ -143,5 +143,5 @@ fn select(file: &ScenarioFile, question: OptimalQuestion, is_searched: bool) -> 
     }
 
     let (result, _) = optimal_with_rows(file, question, DeadlineOf::Run, progress, runs).ok()?;
-    Some(SearchedSelection { larger_teams: result.larger_teams(Some(file)), result, team_of_sweep: None, open: None })
+    Some(SearchedSelection { larger_teams: result.tested_larger_teams(file), result, team_of_sweep: None, open: None })
 }
