@@ -98,7 +98,10 @@ impl AgentFlag {
                 .map(|(path, value)| FlagSetting { flag: self, path, value, typed: typed.clone() })
                 .into());
         }
-        if matches!(self, AgentFlag::Latency | AgentFlag::Spread | AgentFlag::ErrorRate | AgentFlag::ConflictProbability) {
+        if matches!(
+            self,
+            AgentFlag::Latency | AgentFlag::Spread | AgentFlag::ErrorRate | AgentFlag::ConflictProbability
+        ) {
             typed_counts::refuse_decimal_comma(value)?;
         }
         let plain = match self {

@@ -58,7 +58,8 @@ impl Billing {
 
     /// Prints the source of the prices, inexact matches, and models without a price.
     pub(in crate::cli) fn print_notes(&self, console: &Console) {
-        let source = if self.is_built_in { PriceFile::source_note(&self.calls) } else { self.table.fallback_note(&self.calls) };
+        let source =
+            if self.is_built_in { PriceFile::source_note(&self.calls) } else { self.table.fallback_note(&self.calls) };
         for note in source.map(|text| Note::new("prices", text)).into_iter().chain(self.caveats()) {
             console.tell(note);
         }

@@ -8,11 +8,11 @@ use serde_json::Value;
 
 use crate::architecture::Registry;
 use crate::cli::args::{Global, PageArgs};
+use crate::cli::claim::saved_scenario::SealedScenario;
 use crate::cli::input::prices;
 use crate::cli::input::{self, Input, InputKind, PlanFlags};
 use crate::cli::planning::git_history;
 use crate::cli::recordings::calibrate::sessions;
-use crate::cli::claim::saved_scenario::SealedScenario;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, repeat, shell_os_word};
 use crate::cli::threads::on_threads;
 use crate::commands::Job;

@@ -168,8 +168,17 @@ impl BaselineInput {
         };
         let keeps_task_names = stored.is_some_and(|stored| stored.details.run.is_none());
         let recording_hash = if recording.is_some() { hash_of_argument } else { hash_of_named_recording(&file) };
-        let mut input =
-            BaselineInput { file, recording, requests, run: None, times, recording_hash, keeps_task_names, prices, import };
+        let mut input = BaselineInput {
+            file,
+            recording,
+            requests,
+            run: None,
+            times,
+            recording_hash,
+            keeps_task_names,
+            prices,
+            import,
+        };
         input.add_run(stored);
         Ok(input)
     }

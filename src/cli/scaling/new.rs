@@ -4,8 +4,8 @@ use std::path::Path;
 
 use brooks_scenarios::{STARTERS, Starter};
 
-use crate::cli::scaling::new_job::{self, NewArgs};
 use crate::cli::claim::{Output, claim};
+use crate::cli::scaling::new_job::{self, NewArgs};
 use crate::cli::terminal::console::{CommandResult, Console, Failure, shell_word};
 use crate::problem::yaml;
 use crate::report::render::table::{Cell, Column, Table};

@@ -45,8 +45,10 @@ impl VerdictWords<'_> {
         if !(1..=MAX_LISTED_SIZES).contains(&predicted.len()) || predicted.iter().any(|each| !each.value.is_finite()) {
             return None;
         }
-        let parts: Vec<String> =
-            predicted.iter().map(|each| format!("{}: {}", self.size(each.n), self.value(each.value, study.sample.kind))).collect();
+        let parts: Vec<String> = predicted
+            .iter()
+            .map(|each| format!("{}: {}", self.size(each.n), self.value(each.value, study.sample.kind)))
+            .collect();
         let caveat = if predicted.iter().any(|each| each.is_extrapolated) { " That is beyond the data." } else { "" };
         Some(format!("Predicted for {}.{caveat}", parts.join("; for ")))
     }

@@ -43,14 +43,20 @@ pub(in crate::report) fn refusals(run: &Metrics) -> Option<LabelledLine> {
         return None;
     }
     let attempts = plural(number::count(u64::from(refused)), "more attempt");
-    let mut sentences = vec![format!("{attempts} hit the provider's limit, so the agents had to try again.")];
+    Some(("Refused", format!("{attempts} hit the provider's limit, so the agents had to try again.")))
+}
 
+/// Warns that a limit has refused all attempts at some calls. A real program would fail there.
+pub(super) fn exhausted_retries(run: &Metrics) -> Option<String> {
     let exhausted = run.incidents.of(IncidentKind::RetriesExhausted);
-    if exhausted > 0 {
-        let cases = plural(number::count(u64::from(exhausted)), "case");
-        sentences.push(format!("In {cases} all attempts at a call were refused, and it was put off until later."));
+    if exhausted == 0 || refusals(run).is_none() {
+        return None;
     }
-    Some(("Refused", sentences.join(" ")))
+    let attempts = plural(number::count(u64::from(run.incidents.of(IncidentKind::CallRefused))), "attempt");
+    let cases = plural(number::count(u64::from(exhausted)), "case");
+    Some(format!(
+        "The provider's limit refused {attempts}. In {cases} a call ran out of retries, and was put off until later."
+    ))
 }
 
 /// Counts the answers that a vote did not need.

@@ -70,8 +70,10 @@ impl<'a> DiagnosedRun<'a> {
 
     /// Returns the lines of the answer.
     pub fn opening(&self) -> Vec<String> {
-        Opening { report: self.report, setting: &self.setting, time: self.time, is_overloaded: self.is_overloaded() }
-            .lines()
+        let is_overloaded = self.is_overloaded();
+        let mut lines = Opening { report: self.report, setting: &self.setting, time: self.time, is_overloaded }.lines();
+        lines.extend(counts::exhausted_retries(&self.report.run));
+        lines
     }
 
     /// Returns the line on the team's scaling law, with the name of the law, for a front end with its own layout.

@@ -129,7 +129,8 @@ fn list_that_may_be_a_decimal_comma_is_refused_with_both_spellings() {
     ] {
         let run = |value| {
             let latency = if flag == "--latency" { &[][..] } else { &["--latency", "1s"] };
-            brooks(&[&["sweep", "--tasks", "2", "-n", "1", "-r", "2", "--dry-run", flag, value], latency].concat()[..]).run()
+            brooks(&[&["sweep", "--tasks", "2", "-n", "1", "-r", "2", "--dry-run", flag, value], latency].concat()[..])
+                .run()
         };
 
         run(typed).fails(2, &format!("write {number} for one number, or '{list}' for two values"));

@@ -58,7 +58,10 @@ fn sweep(log: &str, options: &str) -> Value {
 /// Returns the advised size and the time at the largest size.
 fn advice(log: &str, options: &str) -> (Value, Value) {
     let answer = sweep(log, options);
-    (answer["chosen"][0]["agents"].clone(), answer["rows"].as_array().unwrap().last().unwrap()["makespan_s.mean"].clone())
+    (
+        answer["chosen"][0]["agents"].clone(),
+        answer["rows"].as_array().unwrap().last().unwrap()["makespan_s.mean"].clone(),
+    )
 }
 
 #[test]

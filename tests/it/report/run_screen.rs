@@ -157,3 +157,12 @@ fn used_up_retries_are_counted_instead_of_noted() {
     let ran = brooks("run --tasks 30 --latency 10s -n 8 --rate-limit 10").run().exits(0);
     assert!(flat(&ran.stdout).contains("put off until later") && ran.stderr.is_empty(), "{ran:?}");
 }
+
+#[test]
+fn run_opens_with_calls_that_ran_out_of_retries() {
+    let screen =
+        crate::support::binary::done("run --tasks 40 --latency 5s -n 20 --rate-limit 10 --set diagnosis.runs=0");
+
+    let (opening, _) = screen.split_once("\n\n").unwrap();
+    assert!(opening.contains("The provider's limit refused") && opening.contains("ran out of retries"), "{screen}");
+}

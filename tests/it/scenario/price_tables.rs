@@ -339,7 +339,8 @@ fn price_file_adds_to_the_built_in_prices() {
 #[test]
 fn axis_of_models_takes_a_budget_in_dollars() {
     // The four tasks cost $10 with gpt-4o, and $0.60 with gpt-4o-mini.
-    let job = "sweep --tasks 4 --latency 1s --input-tokens 1M --output-tokens 0 -n 1,4 -r 2 --budget 1usd --format json";
+    let job =
+        "sweep --tasks 4 --latency 1s --input-tokens 1M --output-tokens 0 -n 1,4 -r 2 --budget 1usd --format json";
 
     let answer = crate::support::binary::brooks(&format!("{job} --axis prices.model=gpt-4o,gpt-4o-mini")).run();
 

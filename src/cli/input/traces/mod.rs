@@ -19,7 +19,9 @@ use crate::report::recordings::read_summary::ImportBlock;
 use crate::trace::Trace;
 use crate::trace::import::{self, IMPORTERS, Importer};
 use crate::trace::ledger::ReadSummary;
-use crate::trace::read::{self, Collector, DAMAGED_ROWS, ImportOptions, ImportOutcome, ReadError, Source as _, TraceInput};
+use crate::trace::read::{
+    self, Collector, DAMAGED_ROWS, ImportOptions, ImportOutcome, ReadError, Source as _, TraceInput,
+};
 
 pub(in crate::cli) use disk::Disk;
 pub(in crate::cli) use notes::{print as print_notes, print_import, print_import_of_scenario};
@@ -195,7 +197,8 @@ fn read_files(
 /// Returns a hash of the files that an import reads, whatever their names. Returns `None` if one cannot be read.
 pub(in crate::cli) fn hash_of_files(args: &TraceArgs) -> Option<String> {
     let disk = Disk::default();
-    let options = import_options(&Console::silent(), args, &disk, Needs { checksums: false, prints_notes: false }).ok()?;
+    let options =
+        import_options(&Console::silent(), args, &disk, Needs { checksums: false, prints_notes: false }).ok()?;
     let paths: Vec<_> = args.traces.iter().map(|argument| split(argument).0).collect();
     let inputs = read::discover(&disk, &paths, &options).ok()?;
 

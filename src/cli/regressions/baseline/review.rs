@@ -3,12 +3,12 @@
 use serde_json::json;
 
 use super::files::{parse, read};
-use crate::cli::claim::{Output, claim};
-use crate::cli::input::regular_file;
 use super::paths::pending_path;
 use super::pending::{Pending, read_pending_results};
 use crate::cli::args::Format;
 use crate::cli::atomic_file;
+use crate::cli::claim::{Output, claim};
+use crate::cli::input::regular_file;
 use crate::cli::regressions::baseline::args::PendingArgs;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, shell_word};
 use crate::experiment::baseline::judging::{CheckedInput, Verdict, compare_recordings, tolerances_of};

@@ -96,8 +96,7 @@ pub(crate) fn columns(answer: &SeriesAnswer) -> Vec<Series> {
 
 /// Returns the columns of `points.csv`.
 pub(crate) fn points(answer: &SeriesAnswer) -> Vec<Series> {
-    const OWN_COLUMNS: [&str; 5] =
-        ["peak_concurrency", "requests_per_minute", "tokens_per_minute", "source", "clock"];
+    const OWN_COLUMNS: [&str; 5] = ["peak_concurrency", "requests_per_minute", "tokens_per_minute", "source", "clock"];
 
     let full = columns(answer);
     let axes: Vec<String> = answer.axes.iter().map(|name| column_of_axis(name)).collect();

@@ -14,7 +14,8 @@ const UNFINISHED: &str =
     "not|partial|partially|mostly|almost|pending|progress|remaining|when|except|nicht|未|部分|待|미완|не готов";
 const STATUS_LABEL: &str = "status|state|estado|statut|статус|状态|狀態|状態|ステータス|상태";
 /// Words before "status" that keep it the status of the work itself, unlike "review" or "HTTP".
-const STATUS_QUALIFIERS: &str = "task|subtask|story|ticket|item|step|phase|milestone|work|implementation|completion|progress|current|overall|final";
+const STATUS_QUALIFIERS: &str =
+    "task|subtask|story|ticket|item|step|phase|milestone|work|implementation|completion|progress|current|overall|final";
 /// The marks of an open checkbox. The first one is empty, for `[ ]`.
 const OPEN_MARKS: &str = "|~|-|/|>|!|?|wip|todo|blocked";
 /// Words that cancel a mark of completion in a title, as in "(partially done)".
@@ -185,7 +186,8 @@ impl<'o, 'a> StatusReader<'o, 'a> {
 
 /// Returns whether a line such as `Task status: done` or `Status - done` says finished, or `None` for any other line.
 fn status_in(line: &str) -> Option<bool> {
-    let (label, value) = line.split_once([':', '：']).or_else(|| line.split_once(" - ")).or_else(|| line.split_once('—'))?;
+    let (label, value) =
+        line.split_once([':', '：']).or_else(|| line.split_once(" - ")).or_else(|| line.split_once('—'))?;
     is_status_label(label).then(|| is_finished_value(value))
 }
 

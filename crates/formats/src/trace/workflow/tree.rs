@@ -22,8 +22,8 @@ use super::siblings::{add_tails, move_tools_after_call, separate_streamed_calls,
 use super::step::{StepClass, WorkflowStep, role_stem};
 use super::tasks::most_at_once;
 use crate::engine::Time;
-use crate::trace::pool::PoolDoubt;
 use crate::trace::model::{Operation, Quality, Trace, TraceStep};
+use crate::trace::pool::PoolDoubt;
 use crate::trace::span_tree::StoredSpan;
 
 /// Spans that are nested deeper than this become siblings, which bounds all recursion over the tree.

@@ -68,7 +68,8 @@ fn detail_fields(details: &InputDetails) -> Vec<String> {
     if !details.tasks.is_empty() {
         fields.push(format!("\"tasks\": {}", json!(details.tasks)));
     }
-    let texts = [("prices", &details.prices), ("checked", &details.checked), ("recording_hash", &details.recording_hash)];
+    let texts =
+        [("prices", &details.prices), ("checked", &details.checked), ("recording_hash", &details.recording_hash)];
     for (key, value) in texts {
         if let Some(value) = value {
             fields.push(format!("\"{key}\": {}", text(value)));

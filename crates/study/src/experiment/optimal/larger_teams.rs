@@ -2,7 +2,10 @@
 
 use crate::experiment::advice::{AdviceGoal, COMPLETING, TimeMetric};
 use crate::experiment::causes::Trial;
-use crate::experiment::optimal::{CandidateTeam, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SweepRuns, TeamStanding, is_stream, search};
+use crate::experiment::optimal::{
+    CandidateTeam, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SweepRuns, TeamStanding, is_stream,
+    search,
+};
 use crate::experiment::work_bounds::{TaskWeight, WorkBounds, planned};
 use crate::record::IncidentKind;
 use crate::scenario::{Leads, Node, ScenarioFile, TEAM_SIZE, least_width};

@@ -53,7 +53,9 @@ pub(in crate::scenario) fn put(root: &mut Node, path: &str, mut value: Node) -> 
         return Ok(());
     }
 
-    if path.starts_with(FIRST_LIMIT) && root.key(RATE_LIMITS).is_some_and(|limits| limits.kind == NodeKind::List(Vec::new())) {
+    if path.starts_with(FIRST_LIMIT)
+        && root.key(RATE_LIMITS).is_some_and(|limits| limits.kind == NodeKind::List(Vec::new()))
+    {
         root.remove("", &|key| key == RATE_LIMITS);
     }
 

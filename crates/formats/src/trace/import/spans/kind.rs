@@ -70,7 +70,9 @@ impl SpanKind {
             | "upsert_memory" | "delete_memory" => SpanKind::Lookup,
             "embedding" | "embeddings" | "embedding.modelapi" | "ai.embed" | "ai.embedmany" => SpanKind::Embedding,
             // `fetch_response` returns an earlier reply again, with the token counts of that call.
-            "chain" | "task" | "guardrail" | "evaluator" | "prompt" | "parser" | "create_agent" | "fetch_response" => SpanKind::Other,
+            "chain" | "task" | "guardrail" | "evaluator" | "prompt" | "parser" | "create_agent" | "fetch_response" => {
+                SpanKind::Other
+            }
             _ => return None,
         })
     }
