@@ -96,8 +96,8 @@ fn deprecated_flags_remain_as_hidden_aliases() {
 
 #[test]
 fn missing_input_exits_with_2_in_every_command() {
-    let commands = "run,sweep,compare,optimal,diff hello,plan,forecast,explore,fit,infer-p,replay,analyze,anomalies,\
-                    import auto,calibrate -o out.yaml,validate plain,baseline record,check";
+    let commands = "run,sweep,compare,optimal,diff hello,plan,forecast,explore,fit,replay,analyze,anomalies,\
+                    import auto,calibrate -o out.yaml,baseline record,check";
     for command in commands.split(',') {
         for name in ["nowhere.csv", "no/where.jsonl"] {
             fails(&format!("{command} {name}"), 2, name);

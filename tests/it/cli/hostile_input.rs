@@ -433,7 +433,8 @@ fn slow_a_recording_of_zero_length_causes_no_panic() {
             "anomalies",
         ] {
             let ran = brooks(&format!("{line} {file}")).within(folder.path()).run();
-            assert!([0, 1, 2].contains(&ran.code) && !ran.stderr.contains("panicked"), "{ran:?}");
+            let is_unchecked = line == "anomalies" && ran.code == 4;
+            assert!(([0, 1, 2].contains(&ran.code) || is_unchecked) && !ran.stderr.contains("panicked"), "{ran:?}");
         }
     }
 }

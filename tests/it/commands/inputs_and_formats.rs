@@ -92,7 +92,7 @@ fn slow_accepts_plans_and_recordings_in_run_plan_anomalies_and_diff_commands() {
 fn table_of_timed_calls_is_read_as_recording() {
     let folder = TempDir::new().expect("a folder");
     fs::write(folder.path().join("calls.csv"), "id,agent,start,end\na,x,0,5\nb,x,5,9\n").expect("written");
-    let answer = brooks("anomalies calls.csv --format json").within(folder.path()).run().json();
+    let answer = brooks("anomalies calls.csv --format json").within(folder.path()).run().json_with_code(4);
     assert!(answer["seed"].is_null(), "nothing is simulated: {answer}");
 }
 

@@ -28,7 +28,7 @@ fn call_is_priced_by_responding_model() {
 fn cost_is_null_if_any_price_is_missing() {
     assert_eq!(cost("house", ""), Value::Null);
     assert_eq!(cost("gpt-4.1-nano", " --prices p.yaml --set roles.job.model=house"), 16_000);
-    assert_eq!(cost("o3", " --prices p.yaml"), Value::Null);
+    assert_eq!(cost("unlisted", " --prices p.yaml"), Value::Null);
 }
 
 #[test]
