@@ -102,6 +102,18 @@ def test_figures_do_not_depend_on_the_threads_of_brooks(rehearser, name):
     assert any(status == 429 for _, _, _, status, *_ in alone) == bool(limit)
 
 
+def test_hundreds_of_calls_at_once_are_exact(rehearser):
+    command = rehearser.node("""
+        const ask = async (agent) => (await fetch(CHAT, { method: "POST", body: JSON.stringify(body("gpt-4o-mini", {}, `Agent ${agent}`)) })).json();
+        await Promise.all(Array.from({ length: Number(process.argv[2]) }, (_, agent) => ask(agent)));
+    """)
+    rehearser.record([*command, "3"])
+    rehearser.set_call_times(100, 300, 200)
+    result = rehearser.rehearse([*command, "{n}"], "--rate-limit", "none", sizes="200")
+
+    assert span(result) == 300 and len(figures(result)) == 200
+
+
 def test_seed_decides_the_random_numbers_and_each_process_has_its_own(rehearser):
     source = """
         import multiprocessing, random, subprocess, time

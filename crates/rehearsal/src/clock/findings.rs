@@ -23,11 +23,19 @@ pub struct Setup {
     pub stand_in_port: u16,
     /// The port of the proxy, if it refuses every request. It then does not count as another server.
     pub refusing_port: Option<u16>,
-    /// The mean time of a call.
-    pub call_seconds: f64,
+    /// The times that calls take, in ascending order.
+    pub call_seconds: Vec<f64>,
     pub quiet_limit: QuietLimit,
     /// Returns the processes of the run that have lost their parent, and that brooks has adopted.
     pub orphans: Box<dyn Fn() -> Vec<u32> + Send>,
+}
+
+impl Setup {
+    /// Estimates how long the slowest of some calls takes. For one call or none, that is the median.
+    pub fn longest_of(&self, calls: usize) -> f64 {
+        let calls = calls.max(1);
+        self.call_seconds.get(self.call_seconds.len() * calls / (calls + 1)).copied().unwrap_or(0.0)
+    }
 }
 
 /// A program has stalled once it has made no call for this simulated time, in which this many of its timers have fired.

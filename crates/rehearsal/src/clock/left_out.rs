@@ -64,7 +64,7 @@ impl LeftOut {
         self.last_wait = Some(obstacle);
     }
 
-    /// Returns why the clock must flow. The run is expected to go on for at least `call_s`, the time of one call.
+    /// Returns why the clock must flow. The run is expected to go on for at least `call_s`.
     pub(super) fn excess(&self, now_s: f64, call_s: f64) -> Option<FlowCause> {
         let has_started = self.start_up_s.is_some();
         let span_s = if has_started { now_s - self.first_call_s + call_s } else { 0.0 };

@@ -285,9 +285,11 @@ impl ReplyFile {
         Some(self.header.steps.get(step)?.name.clone())
     }
 
-    /// Returns the mean of the recorded times.
-    pub fn mean_call_seconds(&self) -> f64 {
-        self.replies.iter().map(|reply| reply.duration_s).sum::<f64>() / self.replies.len().max(1) as f64
+    /// Returns the recorded times in ascending order, each multiplied by `factor`.
+    pub fn call_seconds(&self, factor: f64) -> Vec<f64> {
+        let mut seconds: Vec<f64> = self.replies.iter().map(|reply| reply.duration_s * factor).collect();
+        seconds.sort_by(f64::total_cmp);
+        seconds
     }
 
     /// Returns the position of each reply's run.

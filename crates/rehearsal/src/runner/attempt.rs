@@ -239,8 +239,7 @@ impl Job<'_> {
             hooks: hooks.path().to_owned(),
             stand_in_port: stand_in.server.port(),
             refusing_port: sandbox.proxy.refusing_port(),
-            call_seconds: self.shared.settings.replies.index.mean_call_seconds()
-                * self.combination.conditions.call_time,
+            call_seconds: self.shared.settings.replies.index.call_seconds(self.combination.conditions.call_time),
             quiet_limit: observer.as_ref().map_or_default(Observer::quiet_limit),
             orphans: sandbox.processes.orphans(),
         };

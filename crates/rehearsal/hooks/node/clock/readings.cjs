@@ -10,16 +10,14 @@ const { shiftRealms } = require("./realms.cjs");
 const NANOSECONDS = 1_000_000_000n;
 // The readings run ahead of a standing clock by at most this many microseconds.
 const MAX_LEAD = 100_000;
-// The program waits for the clock if it keeps reading it for this much CPU time, which is checked after this many readings.
-const BUSY_WAIT_MICROSECONDS = 500_000;
-const READINGS_PER_CHECK = 128;
+// A program that reads a standing clock this often is waiting for it.
+const BUSY_WAIT_READINGS = 150_000;
 
 const origin = now();
 let last = origin;
-// The standing time of the latest reading, the number of readings at that time, and the CPU time at the first check.
+// The standing time of the latest reading, and the number of readings at that time.
 let instant = 0;
 let count = 0;
-let firstCpuTime = 0;
 
 /** Returns microseconds. While the clock stands, each reading is one later than the last, so that no duration is zero. */
 function read() {
@@ -28,15 +26,8 @@ function read() {
 
   count = time === instant ? count + 1 : 1;
   instant = time;
-  if (count % READINGS_PER_CHECK === 0) noticeBusyWait();
+  if (count === BUSY_WAIT_READINGS) report("busy_wait");
   return (last = Math.min(Math.max(time, last + 1), time + MAX_LEAD));
-}
-
-function noticeBusyWait() {
-  const { user, system } = process.cpuUsage();
-  const isBusy = count > READINGS_PER_CHECK && user + system - firstCpuTime > BUSY_WAIT_MICROSECONDS;
-  if (isBusy) report("busy_wait");
-  if (isBusy || count === READINGS_PER_CHECK) firstCpuTime = user + system;
 }
 
 /** Returns the latest reading, which may be ahead of the shared time. */

@@ -56,7 +56,7 @@ pub(super) enum Report {
     },
     /// This thread of Node sets no timeout of its own for its deadlines.
     EventLoop(u32),
-    /// A thread has read the standing clock again and again for half a second.
+    /// A thread keeps reading the standing clock.
     BusyWait,
     /// The program has bound a port that it has chosen itself, or a Unix socket with a name.
     FixedPort,

@@ -17,6 +17,10 @@ const NLMSG_DONE: u16 = 3;
 const SOCK_DIAG_BY_FAMILY: u16 = 20;
 const DUMP_REQUEST: u16 = 0x301;
 const INET_DIAG_INFO: u16 = 2;
+const INET_DIAG_REQ_BYTECODE: u16 = 1;
+const INET_DIAG_BC_JMP: u8 = 1;
+const INET_DIAG_BC_S_EQ: u8 = 11;
+const INET_DIAG_BC_D_EQ: u8 = 12;
 /// `TCP_ESTABLISHED` and `TCP_SYN_SENT`.
 const OPEN_STATES: u32 = 1 << 1 | 1 << 2;
 const HEADER_BYTES: usize = 16;
@@ -24,7 +28,6 @@ const REQUEST_BYTES: usize = HEADER_BYTES + 56;
 const MESSAGE_BYTES: usize = 72;
 /// The kernel sends no larger datagram.
 const DATAGRAM_BYTES: usize = 1 << 15;
-const ANY_PORT: u16 = 0;
 
 /// One end of a connection.
 struct End {
@@ -38,21 +41,21 @@ struct End {
 
 /// Returns true if the kernel describes a connection that is made for the purpose.
 pub(super) fn are_described() -> bool {
-    count_ends_of_new_connection().is_ok_and(|count| count == 1)
+    count_ends_of_new_connection().is_ok_and(|count| count >= 1)
 }
 
 fn count_ends_of_new_connection() -> IoResult<usize> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
     let address = listener.local_addr()?;
-    let client = TcpStream::connect(address)?;
-    Ok(ends(AF_INET, client.local_addr()?.port(), address.port())?.len())
+    let _client = TcpStream::connect(address)?;
+    Ok(ends(AF_INET, Some(address.port()))?.len())
 }
 
 /// Returns the inodes of the program's connections to the stand-in, or `None` if the stand-in has yet to read a byte, or
 /// one is under way. Even the loopback device may deliver late.
 pub(super) fn settled_connections(port: u16) -> IoResult<Option<BTreeSet<u64>>> {
-    let servers = ends(AF_INET, port, ANY_PORT)?;
-    let clients = ends(AF_INET, ANY_PORT, port)?;
+    let (servers, clients): (Vec<End>, _) =
+        ends(AF_INET, Some(port))?.into_iter().partition(|end| end.local_port == port);
 
     let at_server: BTreeMap<_, _> = servers.iter().map(|end| (end.remote_port, (end.received, end.written))).collect();
     let at_client: BTreeMap<_, _> = clients.iter().map(|end| (end.local_port, (end.written, end.received))).collect();
@@ -63,14 +66,15 @@ pub(super) fn settled_connections(port: u16) -> IoResult<Option<BTreeSet<u64>>> 
 /// Returns the inodes of the connections that involve none of these ports.
 pub(super) fn other_connections(ports: &[u16]) -> BTreeSet<u64> {
     // A kernel may lack IPv6.
-    let all = [AF_INET, AF_INET6].into_iter().flat_map(|family| ends(family, ANY_PORT, ANY_PORT).unwrap_or_default());
+    let all = [AF_INET, AF_INET6].into_iter().flat_map(|family| ends(family, None).unwrap_or_default());
     let others = all.filter(|end| !ports.contains(&end.remote_port) && !ports.contains(&end.local_port));
     others.map(|end| end.inode).collect()
 }
 
-fn ends(family: u8, local_port: u16, remote_port: u16) -> IoResult<Vec<End>> {
+/// Returns both ends of all connections, or of those with this port. The kernel walks its whole table for each request.
+fn ends(family: u8, port: Option<u16>) -> IoResult<Vec<End>> {
     let mut kernel = Socket::new(Domain::from(AF_NETLINK), Type::DGRAM, Some(Protocol::from(NETLINK_SOCK_DIAG)))?;
-    kernel.send(&request(family, local_port, remote_port))?;
+    kernel.send(&request(family, port))?;
 
     let mut ends = Vec::new();
     let mut datagram = vec![0; DATAGRAM_BYTES];
@@ -83,20 +87,37 @@ fn ends(family: u8, local_port: u16, remote_port: u16) -> IoResult<Vec<End>> {
     }
 }
 
-/// Returns an `nlmsghdr` and an `inet_diag_req_v2`.
-fn request(family: u8, local_port: u16, remote_port: u16) -> Vec<u8> {
-    let mut request = Vec::with_capacity(REQUEST_BYTES);
-    request.extend((REQUEST_BYTES as u32).to_ne_bytes());
+/// Returns an `nlmsghdr`, an `inet_diag_req_v2` and the filter.
+fn request(family: u8, port: Option<u16>) -> Vec<u8> {
+    let filter = port.map_or_default(port_filter);
+    let mut request = Vec::with_capacity(REQUEST_BYTES + filter.len());
+    request.extend(((REQUEST_BYTES + filter.len()) as u32).to_ne_bytes());
     request.extend(SOCK_DIAG_BY_FAMILY.to_ne_bytes());
     request.extend(DUMP_REQUEST.to_ne_bytes());
     request.resize(HEADER_BYTES, 0);
 
     request.extend([family, IPPROTO_TCP, 1 << (INET_DIAG_INFO - 1), 0]);
     request.extend(OPEN_STATES.to_ne_bytes());
-    request.extend(local_port.to_be_bytes());
-    request.extend(remote_port.to_be_bytes());
     request.resize(REQUEST_BYTES, 0);
+    request.extend(filter);
     request
+}
+
+/// Returns the attribute with a program that accepts a socket if either of its ports is this one.
+///
+/// Each `inet_diag_bc_op` has a code, and the bytes to skip if it is true or false. A comparison is followed by its
+/// operand. The program accepts by reaching its end, and rejects by skipping beyond it.
+fn port_filter(port: u16) -> Vec<u8> {
+    let operations =
+        [(INET_DIAG_BC_S_EQ, 8, 12), (0, 0, port), (INET_DIAG_BC_JMP, 4, 12), (INET_DIAG_BC_D_EQ, 8, 12), (0, 0, port)];
+    let mut attribute = Vec::new();
+    attribute.extend((4 + 4 * operations.len() as u16).to_ne_bytes());
+    attribute.extend(INET_DIAG_REQ_BYTECODE.to_ne_bytes());
+    for (code, if_true, if_false) in operations {
+        attribute.extend([code, if_true]);
+        attribute.extend(u16::to_ne_bytes(if_false));
+    }
+    attribute
 }
 
 /// Adds the ends in a datagram, and returns whether it is the last. Returns `None` for an error.
@@ -139,8 +160,18 @@ fn read_end(message: &[u8]) -> Option<End> {
     })
 }
 
+/// This runs ten times for each socket before each event, and the slice methods are slow in an unoptimised build.
 fn field<const BYTES: usize>(bytes: &[u8], start: usize) -> Option<[u8; BYTES]> {
-    bytes.get(start..)?.first_chunk().copied()
+    if start + BYTES > bytes.len() {
+        return None;
+    }
+    let mut value = [0; BYTES];
+    let mut position = 0;
+    while position < BYTES {
+        value[position] = bytes[start + position];
+        position += 1;
+    }
+    Some(value)
 }
 
 #[cfg(test)]

@@ -90,7 +90,8 @@ impl Standing {
 
     /// Returns why the clock cannot stand any longer.
     pub(super) fn flow_cause(&mut self, setup: &Setup, threads: &Threads<'_>) -> Option<FlowCause> {
-        let activity = (threads.active_seconds() + self.cpu_seconds, setup.clock.traffic().wakeups);
+        let traffic = setup.clock.traffic();
+        let activity = (threads.active_seconds() + self.cpu_seconds, traffic.wakeups);
         if activity != self.last_change.1 {
             self.last_change = (Instant::now(), activity);
         }
@@ -100,7 +101,7 @@ impl Standing {
         } else if self.last_change.0.elapsed() > MAX_STUCK && self.last_unknown_wait.is_none() {
             Some(FlowCause::Obstacle(Obstacle::UnknownWait))
         } else {
-            self.left_out.excess(self.now_seconds(), setup.call_seconds)
+            self.left_out.excess(self.now_seconds(), setup.longest_of(traffic.open_calls))
         }
     }
 }

@@ -9,7 +9,7 @@ import sys
 import time
 
 from . import contacts
-from .board import DATE_OFFSET, MICROSECONDS, STANDING, now, report, slots, thread_time
+from .board import DATE_OFFSET, MICROSECONDS, STANDING, now, report, slots
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -21,9 +21,8 @@ DATE_CLOCKS = {0, 5, 11}
 MONOTONIC_CLOCKS = {1, 4, 6, 7}
 # The readings of a thread run ahead of a standing clock by at most this many microseconds.
 MAX_LEAD = 100_000
-# A thread waits for the clock if it keeps reading it for this much CPU time, which is checked after this many readings.
-BUSY_WAIT_SECONDS = 0.5
-READINGS_PER_CHECK = 128
+# A thread that reads a standing clock this often is waiting for it.
+BUSY_WAIT_READINGS = 150_000
 # The positions of the time values among the arguments of SQLite's date functions.
 SQLITE_FUNCTIONS = {
     **dict.fromkeys(["date", "time", "datetime", "julianday", "unixepoch"], (0,)),
@@ -42,11 +41,9 @@ class Readings(_thread._local):
     """What one thread has read."""
 
     last = 0
-    # The standing time of its latest reading, the number of its readings at that time, and its CPU time when the first
-    # check was due.
+    # The standing time of its latest reading, and the number of its readings at that time.
     instant = 0.0
     count = 0
-    cpu_seconds = 0.0
 
 
 own = Readings()
@@ -90,18 +87,10 @@ def read() -> int:
 
     own.count = own.count + 1 if instant == own.instant else 1
     own.instant = instant
-    if own.count % READINGS_PER_CHECK == 0:
-        notice_busy_wait()
+    if own.count == BUSY_WAIT_READINGS:
+        report('"busy_wait"')
     own.last = int(min(max(instant, own.last + 1), instant + MAX_LEAD))
     return own.last
-
-
-def notice_busy_wait() -> None:
-    if own.count == READINGS_PER_CHECK:
-        own.cpu_seconds = thread_time()
-    elif thread_time() - own.cpu_seconds > BUSY_WAIT_SECONDS:
-        own.cpu_seconds = thread_time()
-        report('"busy_wait"')
 
 
 def keep_lead(waited: float) -> None:
