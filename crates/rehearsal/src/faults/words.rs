@@ -28,10 +28,8 @@ fn split(text: &str) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
     for term in text.split(|letter| !is_in_term(letter)) {
         let term = term.trim_matches(|letter: char| letter.is_ascii_punctuation());
-        if TIME_UNITS.contains(&term) {
-            words.pop_if(|last| is_number(last));
-        }
-        if term.is_empty() || varies(term) {
+        let ends_duration = TIME_UNITS.contains(&term) && words.pop_if(|last| is_number(last)).is_some();
+        if ends_duration || term.is_empty() || varies(term) {
             continue;
         }
 
