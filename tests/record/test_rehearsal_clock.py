@@ -116,7 +116,8 @@ PYTHON_WAITS = {
     """,
     "select": "assert select.select([os.pipe()[0]], [], [], 3600) == ([], [], [])",
     "timeless tools": """
-        subprocess.run("cat <<'END' > notes\\ndate\\nEND\\nls -la | grep notes; find . -name notes", shell=True, timeout=30)
+        script = "cat <<'END' > notes\\ndate\\nEND\\nls -la | grep notes; find . -name notes"
+        subprocess.run(script, shell=True, timeout=30)
         time.sleep(3600)
     """,
     "short sleeps": """
@@ -299,7 +300,8 @@ def test_python_contact_restarts_the_run_in_real_time(rehearser: Rehearser, reas
 def test_server_gets_no_request_from_the_run_that_starts_again(rehearser: Rehearser) -> None:
     command = python(rehearser, "urllib.request.urlopen(URL + '/tool', b'{}').read()")
     rehearser.set_call_times(0.1)
-    assert_real(rehearser.result(rehearser.start_rehearsal(["env", "no_proxy=*", *command], sizes="1")), "another server")
+    result = rehearser.result(rehearser.start_rehearsal(["env", "no_proxy=*", *command]))
+    assert_real(result, "another server")
     assert rehearser.provider.connections == 1
 
 

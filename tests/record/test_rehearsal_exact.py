@@ -19,7 +19,8 @@ DEBATE = """
     views = [""] * size
     with ThreadPoolExecutor(size) as pool:
         for turn in range(3):
-            views = list(pool.map(lambda agent: ask(prompt=f"Agent {agent}, turn {turn}: {views[agent - 1]}"), range(size)))
+            prompts = [f"Agent {agent}, turn {turn}: {views[agent - 1]}" for agent in range(size)]
+            views = list(pool.map(lambda prompt: ask(prompt=prompt), prompts))
 """
 # The client draws the pauses before its retries from `random`.
 ASYNC_CLIENT = """
@@ -27,8 +28,8 @@ ASYNC_CLIENT = """
     client = openai.AsyncOpenAI(max_retries=50)
     async def agent(number):
         for turn in range(2):
-            stream = await client.chat.completions.create(**body("gpt-4o-mini", f"Agent {number}, turn {turn}", **USAGE))
-            async for _ in stream: pass
+            request = body("gpt-4o-mini", f"Agent {number}, turn {turn}", **USAGE)
+            async for _ in await client.chat.completions.create(**request): pass
     async def main():
         await asyncio.gather(*map(agent, range(int(sys.argv[1]))))
     asyncio.run(main())
@@ -55,7 +56,7 @@ def figures(result):
 
 def recorded(rehearser, command):
     rehearser.record([*command, "3"])
-    rehearser.set_call_times(5, 29.5, 11, 17.25, 8)
+    rehearser.set_call_times(50, 295, 110, 172.5, 80)
     return [*command, "{n}"]
 
 
@@ -94,7 +95,7 @@ def test_figures_do_not_depend_on_the_threads_of_brooks(rehearser, name):
         command = recorded(rehearser, rehearser.node(NODE_CLIENT))
     else:
         command = recorded(rehearser, rehearser.python(DEBATE if name == "threads" else ASYNC_CLIENT))
-    limit = ["--rate-limit", "requests=6"] if name == "asyncio" else []
+    limit = ["--rate-limit", "requests=3"] if name == "asyncio" else []
 
     alone, beside = (figures(rehearser.rehearse(command, *limit, "-t", count, sizes="1,2,4")) for count in "13")
 
@@ -104,7 +105,8 @@ def test_figures_do_not_depend_on_the_threads_of_brooks(rehearser, name):
 
 def test_hundreds_of_calls_at_once_are_exact(rehearser):
     command = rehearser.node("""
-        const ask = async (agent) => (await fetch(CHAT, { method: "POST", body: JSON.stringify(body("gpt-4o-mini", {}, `Agent ${agent}`)) })).json();
+        const request = (agent) => JSON.stringify(body("gpt-4o-mini", {}, `Agent ${agent}`));
+        const ask = async (agent) => (await fetch(CHAT, { method: "POST", body: request(agent) })).json();
         await Promise.all(Array.from({ length: Number(process.argv[2]) }, (_, agent) => ask(agent)));
     """)
     rehearser.record([*command, "3"])
@@ -121,14 +123,16 @@ def test_seed_decides_the_random_numbers_and_each_process_has_its_own(rehearser)
         draws = [draw(0), hash("text") % 1000 / 1000]
         for _ in range(2):
             with multiprocessing.get_context("fork").Pool(1) as pool: draws += pool.map(draw, [0])
-            draws.append(float(subprocess.check_output([sys.executable, "-c", "import random; print(random.random())"])))
-            draws.append(float(subprocess.check_output(["node", "-p", "Math.random()"])))
+            for child in [sys.executable, "-c", "import random; print(random.random())"], ["node", "draw.cjs"]:
+                draws.append(float(subprocess.check_output(child)))
         assert len(set(draws)) == len(draws)
         ask()
         time.sleep(100 * sum(draws))
         ask()
     """
     rehearser.record_one_call()
+    rehearser.set_call_times(3600)
+    (rehearser.folder / "draw.cjs").write_text("console.log(Math.random())")
     rehearser.environment.pop("PYTHONHASHSEED", None)
     command = rehearser.python(source)
 

@@ -8,7 +8,7 @@ use crate::recorder::RecordedProgram;
 /// An obstacle is named if it has kept the clock from jumping for this long, and for this share of the run.
 const NOTABLE_SECONDS: f64 = 5.0;
 const NOTABLE_SHARE: f64 = 0.5;
-/// Two spans differ if they are further apart than both of these. Repeats usually agree within 1 %.
+/// Two spans differ if they are further apart than the sum of these. An exact span may lack almost as much.
 const SAME_SPAN_SHARE: f64 = 0.05;
 const SAME_SPAN_SECONDS: f64 = 0.5;
 
@@ -69,7 +69,7 @@ impl Span {
     pub(super) fn agrees_with(self, other: Span) -> bool {
         let (shorter, longer) = if self.seconds < other.seconds { (self, other) } else { (other, self) };
         let difference = longer.seconds - longer.queued_seconds - shorter.seconds;
-        difference <= SAME_SPAN_SECONDS.max(SAME_SPAN_SHARE * other.seconds)
+        difference <= SAME_SPAN_SECONDS + SAME_SPAN_SHARE * other.seconds
     }
 }
 

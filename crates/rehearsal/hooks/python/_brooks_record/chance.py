@@ -1,6 +1,7 @@
 """Seeds `random` in a rehearsal, because clients draw the pauses before their retries from it.
 
-Each process gets a stream of its own, whose name does not depend on ids or on timing. chance.cjs does the same for Node.
+Each process gets a stream of its own, whose name does not depend on ids or on timing.
+chance.cjs does the same for Node.
 """
 
 from __future__ import annotations

@@ -149,7 +149,7 @@ def shifted_functions() -> dict[Any, Callable[..., Any]]:
 
 
 def patch_datetime(module: Any) -> None:
-    """These methods read the clock in C. A subclass would break `type(x) is datetime`, so the types themselves change."""
+    """These methods read the clock in C. A subclass would break `type(x) is datetime`, so the types change."""
     utc = module.timezone.utc
 
     def now(cls: Any, tz: Any = None) -> Any:
