@@ -74,7 +74,8 @@ WRITERS = [
 
 def is_kept(path: Path) -> bool:
     """brooks makes reports and pictures anew from a folder's parts, and never reads them. The .zst is only an input."""
-    return path.name not in [".lock", "served.jsonl"] and path.suffix not in [".parquet", ".svg", ".html", ".md", ".zst"]
+    left_out = [".parquet", ".svg", ".html", ".md", ".zst"]
+    return path.name not in [".lock", "served.jsonl"] and path.suffix not in left_out
 
 
 def main() -> None:
