@@ -3,7 +3,7 @@
 # installed is an error. Tools are cached outside the checkout, in $BROOKS_TOOLS.
 
 export RELEASE=41e1af4cb
-export CARGO_TERM_COLOR=never CARGO_INCREMENTAL="${CARGO_INCREMENTAL:-0}"
+export CARGO_TERM_COLOR=never
 export BROOKS_ROOT="$PWD"
 export BROOKS_BIN="${BROOKS_BIN:-$PWD/target/debug/brooks}"
 tools="${BROOKS_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/brooks-ci}"
@@ -19,8 +19,18 @@ fail() {
 
 has() { command -v "$1" >/dev/null; }
 
-# need_debian COMMAND [PACKAGE]
-need_debian() {
+# attempt NAME COMMAND.. runs one part of a step, and goes on if it fails. `conclude` then fails, and names those parts.
+failed_parts=()
+attempt() { "${@:2}" || failed_parts+=("$1"); }
+conclude() { [ ${#failed_parts[@]} = 0 ] || fail "these parts failed: ${failed_parts[*]}"; }
+
+# installing NAME COMMAND.. runs a command while no other step installs anything under that name.
+installing() (
+    flock 9
+    "${@:2}"
+) 9>"$tools/$1.lock"
+
+install_debian() {
     has "$1" && return
     local root=()
     [ "$(id -u)" = 0 ] || root=(sudo)
@@ -28,33 +38,34 @@ need_debian() {
     "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${2:-$1}" >/dev/null
 }
 
+# need_debian COMMAND [PACKAGE]
+need_debian() { installing debian install_debian "$@"; }
+
 need_browser() { has google-chrome || has chromium-browser || need_debian chromium; }
 
 need_conda() {
     has "$1" && return
     has micromamba || fail "$1 is missing: install it, or install micromamba so that this script can"
-    micromamba create -q -y -p "$tools/$1" -c conda-forge "$1" >/dev/null
+    installing conda micromamba create -q -y -p "$tools/$1" -c conda-forge "$1" >/dev/null
     ln -sf "$tools/$1/bin/$1" "$tools/bin/$1"
 }
 
-need_python() {
-    cmp -s .ci/requirements.txt "$tools/python/requirements.txt" && return
-    [ -x "$tools/python/bin/pip" ] || python3 -m venv "$tools/python"
-    "$tools/python/bin/pip" install --quiet --disable-pip-version-check --no-compile -r .ci/requirements.txt
-    cp .ci/requirements.txt "$tools/python/"
-    hash -r
-}
-
-# need_environment FOLDER REQUIREMENTS installs Python packages apart from the tools.
-need_environment() {
+install_environment() {
     cmp -s "$2" "$1/requirements.txt" && return
-    python3 -m venv "$1"
+    [ -x "$1/bin/pip" ] || python3 -m venv "$1"
     "$1/bin/pip" install --quiet --disable-pip-version-check --no-compile -r "$2"
     cp "$2" "$1/requirements.txt"
 }
 
-# need_modules FOLDER PACKAGE_JSON installs Node packages.
-need_modules() {
+# need_environment FOLDER REQUIREMENTS installs Python packages.
+need_environment() { installing "$(basename "$1")" install_environment "$@"; }
+
+need_python() {
+    need_environment "$tools/python" .ci/requirements.txt
+    hash -r
+}
+
+install_modules() {
     cmp -s "$2" "$1/installed.json" && return
     mkdir -p "$1"
     cp "$2" "$1/package.json"
@@ -62,10 +73,18 @@ need_modules() {
     cp "$2" "$1/installed.json"
 }
 
+# need_modules FOLDER PACKAGE_JSON installs Node packages.
+need_modules() { installing "$(basename "$1")" install_modules "$@"; }
+
+install_target() { [ -d "$(rustc --print target-libdir --target "$1")" ] || rustup target add "$1"; }
+
+need_target() { installing rustup install_target "$1"; }
+
+install_web() { [ web/node_modules -nt web/package-lock.json ] || npm ci --prefix web --no-audit --no-fund; }
+
 need_web() {
     has npm || fail 'Node.js 26 or later is required'
-    [ -d "$(rustc --print target-libdir --target wasm32-unknown-unknown)" ] || rustup target add wasm32-unknown-unknown
-    [ web/node_modules -nt web/package-lock.json ] || npm ci --prefix web --no-audit --no-fund
+    installing web install_web
 }
 
 # The compiled dependencies are kept between runs, so that a new clone compiles only brooks. Cargo still checks each of
@@ -82,44 +101,51 @@ save_dependencies() {
     mv "$dependencies.new" "$dependencies"
 }
 
-# steps run|release runs the steps of steps.mk, two at a time. After a failure, those that do not depend on it still run.
+# steps run|release [PREFIX] runs the steps of steps.mk, two at a time, and lists their results. After a failure, those that
+# do not use its products still run. PREFIX starts the command that repeats a step.
 steps() {
     need_debian make
-    make --no-builtin-rules --jobs 2 --keep-going --output-sync --file .ci/steps.mk "$1"
+    local make=(make --no-builtin-rules --no-print-directory --file .ci/steps.mk) status=0
+    "${make[@]}" --jobs 2 --keep-going --output-sync RESULTS="$scratch" "$1" || status=$?
+
+    local row='%-18s %-8s %7s %7s   %s\n' step result real user system total=0
+    # shellcheck disable=SC2059 # the format is the same for all rows
+    {
+        printf "\n$row" step result 'real s' 'CPU s' 'to repeat'
+        for step in $("${make[@]}" list OF="$1"); do
+            result='not run' real=0 user=0 system=0
+            [ ! -f "$scratch/$step" ] || { result=FAILED && read -r real user system <"$scratch/$step"; }
+            [ ! -f "$scratch/$step.passed" ] || result=passed
+            printf "$row" "$step" "$result" "$real" $((user + system)) "${2:-}.ci/$step"
+            total=$((total + user + system))
+        done
+    }
+    [ "$status" = 0 ] || fail "a step failed, after $SECONDS s and $total s of CPU; those that need its products were not run"
+    echo "all steps passed in $SECONDS s, with $total s of CPU"
 }
 
-# optimising COMMAND.. is for the build that the tests and scorers run. Cargo keeps its crates apart from those of a plain
-# build, and shares the dependencies. BROOKS_PLAIN_BUILD=1 selects the plain build.
-optimising() {
-    if [ -n "${BROOKS_PLAIN_BUILD:-}" ]; then
-        "$@"
-    else
-        RUSTC_WORKSPACE_WRAPPER="$BROOKS_ROOT/.ci/optimising-rustc" "$@"
-    fi
+run_tests() { cargo test --locked --no-fail-fast "$@"; }
+
+# enter_python_tests copies the tests and examples of the package away from its sources, so that they import the installed one.
+enter_python_tests() {
+    git ls-files python | grep -vE '^python/(brooks/|src/|Cargo)' | tar -c -T - | tar -x -C "$scratch" --strip-components 1
+    cd "$scratch" || exit
 }
 
-# run_tests ARGUMENT.. is cargo test with the same random cases each time.
-run_tests() { PROPTEST_RNG_SEED="${PROPTEST_RNG_SEED:-1}" optimising cargo test --locked --no-fail-fast "$@"; }
+# python_tests ARGUMENT.. and web_tests ARGUMENT.. fail if a test is skipped.
+python_tests() {
+    timeout 1800 python -m pytest -q -rsfE --durations 5 "$@" | tee "$scratch/log" && ! grep '^SKIPPED' "$scratch/log"
+}
 
-# checking COMMAND.. is for builds without machine code. They share their dependencies, and do not wait for the other builds.
-checking() { CARGO_TARGET_DIR="$BROOKS_ROOT/target/check" CARGO_PROFILE_DEV_OPT_LEVEL=0 "$@"; }
-
-# linted COMMAND.. runs clippy on a side crate as part of its build, which saves a second pass over brooks.
-linted() { RUSTC_WORKSPACE_WRAPPER="$(rustup which clippy-driver)" "$@"; }
-
-# install_package builds and lints the Python package, and installs it among the tools.
-install_package() {
-    CARGO_TARGET_DIR="$BROOKS_ROOT/target" PYO3_PYTHON="$tools/python/bin/python" CLIPPY_ARGS=-Dwarnings \
-        linted maturin build --quiet --locked --profile dev --compatibility linux \
-        --manifest-path "$BROOKS_ROOT/python/Cargo.toml" --out "$scratch"
-    pip install --quiet --disable-pip-version-check --force-reinstall --no-deps "$scratch"/brooks-*.whl
+web_tests() {
+    (cd web && node --test --test-concurrency=1 --test-reporter=tap "$@") | tee "$scratch/log" &&
+        grep -qx '# skipped 0' "$scratch/log"
 }
 
 # probe_front_end NAME OPTION.. runs the probe of tests/accuracy/matrix that compares a front end with the command.
 probe_front_end() {
     python3 "$BROOKS_ROOT/tests/accuracy/matrix/score" "$BROOKS_BIN" --cpu-limit 60 --cases 10 --probe "$@" |
-        tee "$scratch/probe"
-    grep -q '^0 of [1-9][0-9]* checks fail' "$scratch/probe" || fail "the probe $1 failed"
+        tee "$scratch/probe" && grep -q '^0 of [1-9][0-9]* checks fail' "$scratch/probe"
 }
 
 need_binary() {

@@ -35,9 +35,7 @@ jobs:
       - run: rustup toolchain install 1.100 --profile default && rustup default 1.100
       - uses: Swatinem/rust-cache@v2
       - uses: mamba-org/setup-micromamba@v3
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: .ci/run
-        env:
-          BROOKS_WITHOUT_ROOT: 1

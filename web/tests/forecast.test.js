@@ -65,7 +65,7 @@ async function assertSameAsSweep(page) {
   await assertScreen(page, await repeat(page, { cwd, format: 'table' }));
 }
 
-test('a dropped plan gets the forecast of the CLI, and stays in the browser', async () => {
+test('journey: a dropped plan gets the forecast of the CLI, and stays in the browser', async () => {
   const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   page.on('request', (request) => request.url().startsWith('blob:') || faults.push(request.url()));
   await drop(page, 'my plan.md');
@@ -124,7 +124,7 @@ test('the trace of a workflow gets the advice of the CLI', async () => {
   assert.deepEqual(faults, []);
 });
 
-test('a dropped pool leads with its times and its table', async () => {
+test('journey: a dropped pool leads with its times and its table', async () => {
   cpSync(new URL('../../tests/releases/0.12.0/workers.csv', import.meta.url), join(cwd, 'workers.csv'));
   const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   await drop(page, 'workers.csv');

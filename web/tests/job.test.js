@@ -52,7 +52,7 @@ async function type(values) {
   await finished(page);
 }
 
-test('the page opens on the job of the README, with a field for each of its flags', async () => {
+test('journey: the page opens on the job of the README, with a field for each of its flags', async () => {
   assert.equal(await text(page, 'command'), `brooks sweep ${README_JOB}`);
   const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8').replaceAll(/ \\\n +/g, ' ');
   assert(readme.includes(`$ brooks sweep ${README_JOB}\n${await text(page, 'advice')}\n`));
@@ -88,7 +88,7 @@ test('five typed jobs get the rows and the advice of the command line', async (t
   assert.deepEqual(faults, []);
 });
 
-test('sliders and lists fill in their fields, and the link holds the job', async () => {
+test('journey: sliders and lists fill in their fields, and the link holds the job', async () => {
   await visit(page, '#view=job&tasks=10&latency=30s&input-tokens=1k&output-tokens=100');
   await page.locator('#job-tasks-slider').press('ArrowRight');
   await page.selectOption('#job-model-list', 'claude-haiku-4-5');
@@ -106,7 +106,7 @@ test('sliders and lists fill in their fields, and the link holds the job', async
   assert.deepEqual(faults, []);
 });
 
-test('each bad value gets its error beside its field, and the last answer stays', async () => {
+test('journey: each bad value gets its error beside its field, and the last answer stays', async () => {
   await visit(page, '#view=job&tasks=10&latency=30s&reps=5');
   const advice = await text(page, 'advice');
   const bad = { tasks: 'many', serial: '<b>', latency: 'soon', 'error-rate': '7', model: 'gtp-5', 'rate-limit': 'lots=3', agents: 'few', architecture: 'anarchy' };

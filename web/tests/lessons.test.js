@@ -124,7 +124,7 @@ test('fencing: a delayed write lands after a newer one, unless the store checks 
   await page.close();
 });
 
-test('consensus: "Show me" plays the shortest counterexample of `explore`', async () => {
+test('journey: consensus: "Show me" plays the shortest counterexample of `explore`', async () => {
   const { page, faults } = await open(browser, `${server.address}#lesson=consensus`);
   await click(page, '#guess-b');
   await click(page, '#show-me');

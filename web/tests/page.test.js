@@ -34,7 +34,7 @@ async function press(page, control, key, times = 1) {
   await finished(page);
 }
 
-test('a slider moves the curve, and the link holds the state', async () => {
+test('journey: a slider moves the curve, and the link holds the state', async () => {
   const { page, faults } = await open(browser, server.address + sweep);
   assert.match(await text(page, 'question'), /how many agents/);
   assert.match(await text(page, 'advice'), /^use .* agents/i);
@@ -114,14 +114,14 @@ test('the copied command gives the same digests natively', async () => {
   assert.deepEqual(faults, []);
 });
 
-test('a link of 0.12.0 opens the rows that it had', async () => {
+test('journey: a link of 0.12.0 opens the rows that it had', async () => {
   const { link, digests } = JSON.parse(readFileSync(new URL('../../tests/releases/0.12.0/playground.json', import.meta.url)));
   const { page, faults } = await open(browser, server.address + link);
   assert.deepEqual(await page.locator('#points tbody td:last-child').allTextContents(), digests);
   assert.deepEqual(faults, []);
 });
 
-test('the links of 0.13.0 and 0.14.0 open the rows that they had', async () => {
+test('journey: the links of 0.13.0 and 0.14.0 open the rows that they had', async () => {
   const tables = ['0.13.0', '0.14.0'].flatMap((release) => [[`${release}/playground`, '#points'], [`${release}/form`, '#screen-points']]);
   for (const [name, table] of tables) {
     const { link, digests } = JSON.parse(readFileSync(new URL(`../../tests/releases/${name}.json`, import.meta.url)));
@@ -193,7 +193,7 @@ test('a long answer can be stopped', async () => {
   assert.deepEqual(faults, []);
 });
 
-test('one file opens from disk', async () => {
+test('journey: one file opens from disk', async () => {
   const [served, opened] = await Promise.all([open(browser, server.address + sweep), open(browser, `file://${dist}/brooks.html${sweep}`)]);
   assert.equal(await text(opened.page, 'digest'), await text(served.page, 'digest'));
   assert.deepEqual(opened.faults, []);

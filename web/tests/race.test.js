@@ -261,7 +261,7 @@ test('the guided path names both reasons', async (t) => {
   await page.close();
 });
 
-test('a link to the race opens four agents without the guide, and its end names both reasons', async () => {
+test('journey: a link to the race opens four agents without the guide, and its end names both reasons', async () => {
   const { page, faults } = await show(RACE);
   assert(await page.locator('#guide').isHidden());
   assert.match(await text(page, 'question'), /^Four LLM agents/);

@@ -25,7 +25,7 @@ async function click(page, selector) {
 
 const now = async (page) => (await text(page, 'clock')).split(' of ')[0];
 
-test('a crash and a cut are reproduced by the link and by the CLI', async () => {
+test('journey: a crash and a cut are reproduced by the link and by the CLI', async () => {
   const { page, faults } = await open(browser, `${server.address}#view=watch&t=40`);
   const digests = [await text(page, 'digest')];
   await click(page, '#pick-2');
