@@ -240,7 +240,8 @@ def test_rows_have_the_time_and_cost_of_each_size_beside_the_clean_run(rehearser
     delays = [("limit", pytest.approx(20.1, abs=0.01)), ("hang", pytest.approx(31, abs=0.01))]
     assert added == [(size, *delay) for size in "12" for delay in delays]
     assert all(row["cost"] == row["clean_cost"] for row in rows) and float(rows[0]["cost"]) == pytest.approx(120e-6)
-    assert "gets no answer, that adds 31.0 s" in " ".join(search(rehearser, command, "hang,limit", "-n", "1").stdout.split())
+    screen = search(rehearser, command, "hang,limit", "-n", "1").stdout
+    assert "gets no answer, that adds 31.0 s" in " ".join(screen.split())
 
 
 @pytest.mark.parametrize(
@@ -269,7 +270,8 @@ def test_fallback_to_an_unrecorded_model_is_not_tested(rehearser):
     found = document(rehearser, command, "error,down")
 
     assert outcomes(found) == {"error": "recovers", "down": "not tested"}
-    assert any("that model was not recorded" in note["text"] or "recorded model" in note["text"] for note in found["notes"])
+    notes = [note["text"] for note in found["notes"]]
+    assert any("that model was not recorded" in note or "recorded model" in note for note in notes)
 
 
 def test_interruption_keeps_the_findings(rehearser):
