@@ -116,6 +116,37 @@ def test_hundreds_of_calls_at_once_are_exact(rehearser):
     assert span(result) == 300 and len(figures(result)) == 200
 
 
+@pytest.mark.parametrize("language", ["python", "node"])
+def test_tools_that_run_side_by_side_end_in_the_order_of_their_starts(rehearser, language):
+    rehearser.record_one_call()
+    rehearser.set_call_times(3600)
+    # The first tool is the slowest.
+    if language == "python":
+        command = rehearser.python("""
+            import subprocess, threading
+            ask()
+            ends = []
+            def use_tool(seconds):
+                subprocess.run(["sleep", seconds])
+                ends.append(seconds)
+            threads = [threading.Thread(target=use_tool, args=[seconds]) for seconds in ("0.4", "0.2", "0")]
+            for thread in threads: thread.start()
+            for thread in threads: thread.join()
+            assert ends == ["0.4", "0.2", "0"], ends
+        """)
+    else:
+        command = rehearser.node("""
+            import { execFile } from "node:child_process";
+            await (await fetch(CHAT, post("gpt-4o-mini"))).json();
+            const ends = [];
+            const useTool = (seconds) =>
+              new Promise((done) => execFile("sleep", [seconds], () => done(ends.push(seconds))));
+            await Promise.all(["0.4", "0.2", "0"].map(useTool));
+            assert.deepEqual(ends, ["0.4", "0.2", "0"]);
+        """)
+    assert len(figures(rehearser.rehearse(command, "--clock", "virtual"))) == 1
+
+
 def test_seed_decides_the_random_numbers_and_each_process_has_its_own(rehearser):
     source = """
         import multiprocessing, random, subprocess, time
@@ -228,7 +259,7 @@ def test_compiling_a_module_does_not_count(rehearser):
 
 def test_verify_passes_a_program_that_repeats(rehearser):
     result = rehearser.rehearse(recorded(rehearser, rehearser.python(DEBATE)), "--verify", sizes="2,5")
-    assert result.code == 0 and "each run gave the same calls twice" in messages(result), result.stderr
+    assert result.code == 0 and "Each run gave the same calls twice" in messages(result), result.stderr
     assert len(result.rows) == 3 * (2 + 5)
 
 

@@ -25,6 +25,7 @@ const HOOKS: &[(&str, &str)] = hooks![
     "node/calls.cjs",
     "node/chance.cjs",
     "node/clock/board.cjs",
+    "node/clock/children.cjs",
     "node/clock/contacts.cjs",
     "node/clock/index.cjs",
     "node/clock/readings.cjs",

@@ -193,7 +193,7 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_
     } else {
         let printed = print_series(console, args, &output.missing);
         if args.verify && failures.is_empty() {
-            console.status("Verified: each run gave the same calls twice.");
+            console.status("Each run gave the same calls twice.");
         }
         console.status(&clock::describe_duration(started.elapsed().as_secs_f64(), output.runs.seconds()));
         match printed {

@@ -52,7 +52,7 @@ pub(super) fn describe_repeat(run: &Combination, difference: Option<&Difference>
         return format!("Two runs at {run} differ: only the first has a result.");
     };
     let cause = if is_exact {
-        "Its threads may race, or it draws random numbers that brooks does not seed."
+        "Its threads or tools may race, or it draws random numbers that brooks does not seed."
     } else {
         "Only exact runs repeat their times."
     };

@@ -30,4 +30,5 @@ require("./readings.cjs").shiftClocks();
 require("./timers.cjs").patchTimers();
 require("./schedule.cjs").openBell();
 require("./contacts.cjs").watchContacts();
+require("./children.cjs").orderChildren();
 syncBuiltinESMExports();

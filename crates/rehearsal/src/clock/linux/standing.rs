@@ -11,10 +11,10 @@ use crate::clock::shared::MICROSECONDS;
 use crate::clock::{FlowCause, Obstacle, Setup};
 
 /// An event takes about this long, plus this much for each thread. The estimate does not depend on the machine's load.
-const EVENT_SECONDS: f64 = 0.000_3;
+const EVENT_SECONDS: f64 = 0.002;
 const EVENT_SECONDS_PER_THREAD: f64 = 0.000_005;
 /// The events may take this much longer than real time would.
-const MAX_EXTRA_SECONDS: f64 = 20.0;
+const MAX_EXTRA_SECONDS: f64 = 10.0;
 /// If nothing has changed for this long, something that the judge cannot see waits for time to pass. An example is a
 /// large reply that the program reads only after a sleep.
 const MAX_STUCK: Duration = Duration::from_secs(5);

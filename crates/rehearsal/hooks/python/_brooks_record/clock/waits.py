@@ -140,7 +140,15 @@ def patch_subprocess(module: Any) -> None:
             os.close(descriptor)
         return real_wait(self, None)
 
-    module.Popen._wait = wait
+    def wait_in_turn(self: Any, timeout: float | None) -> Any:
+        """Children that run side by side end in any order. Their ends are events, so the threads go on one by one."""
+        was_running = self.returncode is None
+        code = wait(self, timeout)
+        if was_running and slots[STANDING]:
+            sleep(1 / MICROSECONDS)
+        return code
+
+    module.Popen._wait = wait_in_turn
 
 
 class Waiter:
