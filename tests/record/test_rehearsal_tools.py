@@ -118,12 +118,14 @@ def test_server_that_has_gone_leaves_no_row(rehearser: Rehearser, tool: WatchedS
     assert '"tool"' not in (rehearser.folder / REPLIES).read_text()
     tool.shutdown()
     tool.server_close()
+    environment = rehearser.environment.copy()
     result = rehearser.rehearse(command)
 
     assert (result.code, result.rows) == (1, [])
     assert f"could not reach localhost:{tool.server_port}" in " ".join(result.stderr.split())
 
     # It makes no difference if the recording has not reached it either.
+    rehearser.environment = environment
     rehearser.record(command)
     assert rehearser.rehearse(command).code == 0
 

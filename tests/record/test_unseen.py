@@ -37,9 +37,11 @@ def message_of(result: Result) -> str:
 def test_client_without_a_hook_is_named_and_never_started_in_a_rehearsal(rehearser: Rehearser, way: str) -> None:
     name, start = STARTS[way]
     command = rehearser.record_one_call(f"import shlex, subprocess\n{start}")
+    environment = rehearser.environment.copy()
     result = rehearser.rehearse(command)
     assert (result.code, result.rows) == (1, []) and f"calls a model through {name}," in message_of(result)
 
+    rehearser.environment = environment
     recorded = rehearser.result(rehearser.brooks("record", "--replies", REPLIES, "--", *command), "run.jsonl")
     assert f"the program used {name}," in message_of(recorded) and "brooks sweep" not in recorded.stderr
     assert len(rehearser.provider.models) == 3 and [row["unseen"] for row in recorded.rows] == [name]

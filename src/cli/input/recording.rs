@@ -17,6 +17,7 @@ use crate::scenario::{PriceFile, ScenarioFile};
 use crate::trace::Trace;
 use crate::trace::ledger::ReadSummary;
 use crate::trace::read::{ImportCaller, ImportOutcome};
+use crate::trace::series::check_all_calls_seen;
 
 /// The scenario of a recorded run, with what the user should know about it.
 pub(in crate::cli) struct Recording {
@@ -101,6 +102,7 @@ impl Recording {
         visit: &mut dyn FnMut(&Trace),
     ) -> Result<Recording, Failure> {
         let outcome = traces::each(&Console::silent(), args, |trace| {
+            check_all_calls_seen(&trace.header.trace, std::slice::from_ref(&trace))?;
             visit(&trace);
             runs.add(trace);
             Ok(())

@@ -11,6 +11,8 @@ const MAIN_FILE = /[\\/]undici[\\/]index\.js$/;
 // Marks the options of a request, which an agent passes on to a pool, and a pool to a client.
 const IS_SEEN = Symbol("seen by brooks");
 
+const hookedClasses = new WeakSet();
+
 /**
  * Returns the pairs of an object, or of a list in which names and values alternate.
  * @param {unknown} headers
@@ -70,11 +72,19 @@ function watchRequest(origin, options, handler) {
   watchHandler(call, handler);
 }
 
-/** @param {any} undici */
-function hookDispatchers(undici) {
-  const base = Object.getPrototypeOf(undici.Agent.prototype);
+/**
+ * Hooks the class from which a dispatcher has its method `dispatch`.
+ * @param {any} undici
+ * @param {any} dispatcher
+ */
+function hookDispatcher(undici, dispatcher) {
+  let base = dispatcher;
+  while (!Object.hasOwn(base, "dispatch")) base = Object.getPrototypeOf(base);
+  if (hookedClasses.has(base)) return;
+  hookedClasses.add(base);
+
   const dispatch = base.dispatch;
-  /** @type {WeakMap<object, unknown>} */
+  /** @type {WeakMap<object, any>} */
   const twins = new WeakMap();
 
   /**
@@ -106,7 +116,7 @@ function hookDispatchers(undici) {
     }
     Object.assign(options, { origin: standIn.ORIGIN, path });
     safely("undici", () => watchRequest(standIn.ORIGIN, options, handler));
-    return dispatch.call(twins.get(this), options, handler);
+    return twins.get(this).dispatch(options, handler);
   }
   base.dispatch = hooked;
 }
@@ -129,7 +139,12 @@ function hookUndici(patchFetch) {
     try {
       patchFetch(this.exports);
       if (IS_REHEARSAL) require("./redirects.cjs").redirectFetch(this.exports);
-      hookDispatchers(this.exports);
+      const undici = this.exports;
+      hookDispatcher(undici, undici.Agent.prototype);
+      // The global dispatcher may come from the copy of undici inside Node.
+      for (const name of ["pipeline", "request", "stream"]) {
+        before(undici, name, () => hookDispatcher(undici, undici.getGlobalDispatcher()));
+      }
     } catch {
       report("unhooked", "undici");
     }

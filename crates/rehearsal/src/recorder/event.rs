@@ -129,6 +129,13 @@ pub struct Frame {
     pub line: u32,
 }
 
+impl Frame {
+    /// Returns true if the name of the function says what it does.
+    pub(super) fn is_named(&self) -> bool {
+        !self.function.starts_with('<') && self.function != "main"
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(untagged)]
 pub(super) enum Status {

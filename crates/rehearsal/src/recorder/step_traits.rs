@@ -12,6 +12,8 @@ pub(super) struct Traits {
     agent: Option<String>,
     model: String,
     tool: Option<String>,
+    /// Innermost first.
+    path: Vec<Frame>,
 }
 
 impl Traits {
@@ -20,7 +22,25 @@ impl Traits {
             agent: call.agent.as_deref().map(shortened),
             model: shortened(&call.model),
             tool: call.tool.as_deref().map(without_number),
+            path: call.site.as_ref().map_or_default(|site| site.code.clone()),
         }
+    }
+
+    /// Returns a function, or else two as in `expand > apply`, through which none of the other `steps` passes.
+    fn own_functions(&self, steps: &[&Traits]) -> Option<String> {
+        let functions: Vec<&str> =
+            self.path.iter().rev().filter(|frame| frame.is_named()).map(|frame| &*frame.function).collect();
+        let mut choices: Vec<Vec<&str>> = functions.iter().map(|&function| vec![function]).collect();
+        for (position, &outer) in functions.iter().enumerate() {
+            choices.extend(functions[position + 1..].iter().map(|&inner| vec![outer, inner]));
+        }
+        let own =
+            choices.into_iter().find(|choice| steps.iter().filter(|step| step.passes_through(choice)).count() == 1);
+        own.map(|choice| choice.join(" > "))
+    }
+
+    fn passes_through(&self, functions: &[&str]) -> bool {
+        functions.iter().all(|&function| self.path.iter().any(|frame| frame.function == function))
     }
 
     pub(super) fn add(&mut self, call: &Call) {
@@ -42,36 +62,39 @@ fn without_number(name: &str) -> String {
     shortened(name.trim_end_matches(|letter: char| letter.is_ascii_digit() || " _-#".contains(letter)))
 }
 
-/// Returns names for a step, best first. `all` includes the step itself, and `code_names` fit only its call `path`.
-pub(super) fn distinguishing_names<'a>(
+/// Returns names for a step, best first. `all` includes the step itself, and `code_names` fit only its call path.
+pub(super) fn distinguishing_names(
     own: &Traits,
-    all: impl Iterator<Item = &'a Traits> + Clone,
+    all: &[&Traits],
     code_names: Vec<String>,
-    path: &[Frame],
 ) -> impl Iterator<Item = String> {
-    let same_agent = all.clone().filter(|other| other.agent == own.agent);
+    let peers: Vec<&Traits> = all.iter().copied().filter(|other| other.agent == own.agent).collect();
+    let same_model: Vec<&Traits> = peers.iter().copied().filter(|other| other.model == own.model).collect();
     let mut names = Vec::new();
-    if same_agent.clone().count() == 1 {
+    if peers.len() == 1 {
         names.extend(own.agent.clone());
     }
     names.extend(code_names);
 
     let mut details = Vec::new();
-    if same_agent.clone().filter(|other| other.model == own.model).count() == 1 {
+    if same_model.len() == 1 {
         details.push(own.model.clone());
     }
-    if same_agent.filter(|other| other.tool == own.tool).count() == 1 {
+    if peers.iter().filter(|other| other.tool == own.tool).count() == 1 {
         details.extend(own.tool.clone().filter(|tool| !tool.is_empty()));
     }
+    let has_other_models = same_model.len() < peers.len();
+    let function = own.own_functions(&same_model);
+    details.extend(function.map(|name| if has_other_models { format!("{name} ({})", own.model) } else { name }));
     names.extend(details.into_iter().map(|detail| match &own.agent {
         Some(agent) => format!("{agent} ({detail})"),
         None => detail,
     }));
 
-    // Only the system prompts, or the later tools, differ.
-    let has_several_models = all.clone().any(|other| other.model != own.model);
-    let line =
-        path.last().filter(|_| !has_several_models).map(|frame| shortened(&format!("{}:{}", frame.file, frame.line)));
+    let has_same_path = same_model.iter().filter(|other| other.path == own.path).count() > 1;
+    let difference = if has_same_path { "prompt" } else { "path" };
+    let outermost = own.path.last().filter(|_| !has_other_models);
+    let line = outermost.map(|frame| shortened(&format!("{}:{}", frame.file, frame.line)));
     let stem = own.agent.clone().or(line).unwrap_or_else(|| own.model.clone());
-    names.into_iter().chain((1..usize::MAX).map(move |number| format!("{stem} (prompt {number})")))
+    names.into_iter().chain((1..usize::MAX).map(move |number| format!("{stem} ({difference} {number})")))
 }

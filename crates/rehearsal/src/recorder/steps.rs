@@ -96,13 +96,14 @@ impl StepNames {
     fn name_groups(&mut self, groups: &BTreeMap<usize, Traits>) {
         let sites: Vec<Arc<Site>> = groups.keys().map(|&group| Arc::clone(&self.groups[group].first_site)).collect();
         let code = SharedCode::new(&sites);
+        let all_traits: Vec<&Traits> = groups.values().collect();
         for ((&group, traits), site) in groups.iter().zip(&sites) {
             let group = &mut self.groups[group];
             if group.label.is_some() {
                 continue;
             }
 
-            let names = distinguishing_names(traits, groups.values(), code.names_for(&site.code), &site.code);
+            let names = distinguishing_names(traits, &all_traits, code.names_for(&site.code));
             let mut names = names.map(|name| name.chars().take(MAX_NAME_CHARACTERS).collect::<String>());
             let name = names.find(|name| !self.used_names.contains(name)).unwrap_or_default();
             self.used_names.insert(name.clone());
@@ -146,9 +147,8 @@ impl<'a> SharedCode<'a> {
         let frames: Vec<&Frame> = path.iter().rev().filter(|frame| Some(&*frame.file) != wrapper).collect();
 
         let mut names = Vec::new();
-        for Frame { file, function, .. } in frames.iter().copied() {
-            let is_descriptive = !function.starts_with('<') && function != "main";
-            if is_descriptive && self.functions[&(&**file, &**function)] == 1 {
+        for Frame { file, function, .. } in frames.iter().copied().filter(|frame| frame.is_named()) {
+            if self.functions[&(&**file, &**function)] == 1 {
                 names.extend([function.clone(), format!("{file}:{function}")]);
             }
         }

@@ -283,6 +283,18 @@ fn steps_of_one_line_are_named_by_agent_model_or_tool() {
 }
 
 #[test]
+fn steps_that_share_each_function_are_named_by_two() {
+    let paths = [["ask", "expand"], ["ask", "simulate"], ["rate", "expand"], ["rate", "simulate"]];
+    let events: Vec<Value> = (0..)
+        .zip(paths)
+        .map(|(start, [inner, outer])| call_from(start, &[("tree.py", inner, 1), ("tree.py", outer, 1)], &[]))
+        .collect();
+
+    let names = steps(&events, &mut StepNames::default());
+    assert_eq!(names, ["expand > ask", "simulate > ask", "expand > rate", "simulate > rate"]);
+}
+
+#[test]
 fn step_keeps_its_name_in_later_runs() {
     let mut names = StepNames::default();
     steps(&[call_from(0, &[], &[1]), call_from(1, &[], &[2])], &mut names);
@@ -313,7 +325,7 @@ fn rehearsed_step_keeps_its_recorded_name_and_a_new_one_gets_another() {
 
     let mut file = Vec::new();
     program.write(&mut file).unwrap();
-    assert_eq!(step_names(&program), ["team.py:4", "team.py:4", "team.py:4 (prompt 1)"]);
+    assert_eq!(step_names(&program), ["team.py:4", "team.py:4", "team.py:4 (path 1)"]);
     assert_eq!(String::from_utf8(file).unwrap().matches(r#""step_change":"new""#).count(), 1);
 }
 
