@@ -98,7 +98,7 @@ def rehearse(
             raise RehearsalError(done.stderr.strip())
     elif done.returncode != _SUCCESS:
         has_limits = deadline is not None or budget is not None
-        if not has_limits or len(document["chosen"]) == len(document["series"]["curves"]):
+        if document["no_result"] or not has_limits or len(document["chosen"]) == len(document["series"]["curves"]):
             raise RehearsalError(done.stderr.strip())
         warnings.warn(done.stderr.strip(), BrooksWarning, stacklevel=2)
     raise_warnings(document["notes"])

@@ -91,9 +91,9 @@ def test_planner_that_is_told_the_size_has_no_result(rehearser: Rehearser, size:
 
 
 def test_single_recorded_agent_says_nothing_of_a_team(rehearser: Rehearser) -> None:
-    result = rehearse(rehearser, REVIEWERS, 1, "1,4")
+    result = rehearse(rehearser, REVIEWERS, 1, "4", "--format", "json")
 
-    assert sizes_of(result) == [1] and "only size 1 was recorded" in message_of(result)
+    assert result.rows == [] and "only size 1 was recorded" in json.loads(result.stdout)["no_result"][0]["reason"]
 
 
 def test_program_that_decides_keeps_its_rows_and_states_the_assumption(rehearser: Rehearser) -> None:

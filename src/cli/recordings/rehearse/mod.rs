@@ -27,18 +27,20 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
+use serde_json::json;
+
 use self::clock::ClockChoice;
 use self::faults::FaultArgs;
 use self::grid::GridArgs;
 use self::listener::Listener;
 use self::output::Output;
-use crate::cli::args::{PageArgs, PriceArgs, file_of, threads};
+use crate::cli::args::{Format, PageArgs, PriceArgs, file_of, threads};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::regular_file;
 use crate::cli::recordings::record::launching::CATALOGUE;
 use crate::cli::recordings::record::output::{shown, what_is_kept};
 use crate::cli::scaling::sweep::series::{self, SeriesFiles};
-use crate::cli::terminal::console::{CommandResult, Console, Failure};
+use crate::cli::terminal::console::{CommandResult, Console, Failure, command};
 use crate::cli::terminal::interrupt;
 use crate::commands::SeriesOptions;
 use crate::experiment::scenario_notes::NO_EFFECT;
@@ -46,7 +48,7 @@ use crate::launch::LaunchError;
 use crate::prediction::series::SeriesCurves;
 use crate::problem::Note;
 use crate::replies::{ReplyFile, ReplyFileError};
-use crate::report::sweeps::measured_series::MissingRun;
+use crate::report::sweeps::measured_series::{MissingRun, missing};
 use crate::runner::{CopyPlan, Rehearsal, Routes, Settings};
 use crate::stand_in::Replies;
 
@@ -190,6 +192,9 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_
     let mut failures = result?;
     if output.runs.is_empty() {
         failures.push(what_is_kept(&args.output, 0));
+        if console.format == Format::Json {
+            console.print_document(None, &command(), json!({ "no_result": missing::to_json(&output.missing) }));
+        }
     } else {
         let printed = print_series(console, args, &output.missing);
         if args.verify && failures.is_empty() {

@@ -19,6 +19,6 @@ pub(super) fn add_to(document: &mut Document, runs: &[MissingRun]) {
     }
 }
 
-pub(super) fn to_json(runs: &[MissingRun]) -> Value {
+pub(crate) fn to_json(runs: &[MissingRun]) -> Value {
     runs.iter().map(|run| json!({ "agents": run.size, "axes": run.axes, "reason": run.reason })).collect()
 }

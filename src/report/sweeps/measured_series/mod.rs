@@ -5,7 +5,7 @@ mod chart;
 pub(crate) mod data;
 pub(crate) mod headline;
 mod law_lines;
-mod missing;
+pub(crate) mod missing;
 mod steps;
 mod table;
 mod words;
