@@ -117,7 +117,7 @@ fn save_replaces_only_files_that_it_saved_and_nobody_edited() {
     for (command, name) in [
         ("forecast plan.md -r 10 --save a.yaml", "a.yaml"),
         ("replay run.steps.jsonl --save b.yaml", "b.yaml"),
-        ("replay run.steps.jsonl --save c.yaml", "c.work.steps.jsonl"),
+        ("replay traces/research.steps.jsonl --save c.yaml", "c.work.steps.jsonl"),
     ] {
         run(command).done();
         run(&format!("{command} --seed 5")).done();
@@ -128,7 +128,7 @@ fn save_replaces_only_files_that_it_saved_and_nobody_edited() {
         assert_eq!(fs::read_to_string(at(name)).unwrap(), edited);
     }
 
-    run("replay run.steps.jsonl --save team.yaml").fails(2, "team.yaml exists");
+    run("replay traces/research.steps.jsonl --save team.yaml").fails(2, "team.yaml exists");
     assert!(!at("team.work.steps.jsonl").exists());
 }
 
@@ -151,8 +151,9 @@ fn import_neither_replaces_nor_mixes_with_the_import_of_other_logs() {
             write_log(name, "tuesday");
             run(&format!("import auto {name} -o {output}")).fails(2, "was not imported from these logs");
         }
-        let kept = run(&format!("replay {output} --format json")).done();
-        assert!(kept.contains("monday") && !kept.contains("tuesday"), "{output}");
+        let kept = run(&format!("replay {output} --trace-out kept.steps.jsonl")).done();
+        let trace = fs::read_to_string(folder.path().join("kept.steps.jsonl")).unwrap();
+        assert!(trace.contains("monday") && !trace.contains("tuesday"), "{output}: {kept}");
     }
 }
 

@@ -97,6 +97,7 @@ fn first_shard_removes_a_merged_sweep_but_not_shards_that_wait_for_their_merge()
     run(&folder, &format!("{SECOND} --shard 1/3 -o out")).done();
     assert_eq!(names(&folder.path().join("out")).len(), 3);
 
+    fs::remove_dir_all(folder.path().join("out/shard-0001-of-0003")).unwrap();
     run(&folder, "merge out/shard-0001-of-0002 out/shard-0002-of-0002 -o out").done();
     run(&folder, &format!("{SECOND} --shard 2/3 -o out")).done();
     assert_eq!(names(&folder.path().join("out")), [".lock", "shard-0002-of-0003"]);

@@ -136,7 +136,7 @@ fn fit_picks_the_mean_time_and_the_team_size_among_similar_columns() {
     assert_eq!(same, plain);
     assert!(note.contains("cores is taken as the team size, not n; --x NAME"), "{note}");
     let (_, note) = fitted("n,time,elapsed\n1,100,9\n2,55,8\n4,32.5,7\n", "");
-    assert!(note.contains("time is fitted (time), not elapsed; --y NAME"), "{note}");
+    assert!(note.contains("elapsed is fitted (time), not time; --y NAME"), "{note}");
 }
 
 #[test]

@@ -15,7 +15,8 @@ use crate::scenario::resolve::{self, Parts, ReusableParts};
 use crate::scenario::sections::{architecture, organisation, team};
 use crate::scenario::syntax::node::{Node, is_within};
 use crate::scenario::syntax::path::{
-    ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, is_none, order_outer_first, put, reshaped_key,
+    ARCHITECTURE, TEAM_SIZE, base_of_point, canonical, is_limit_per_minute, is_none, order_outer_first, put,
+    remove_logged_limits, reshaped_key,
 };
 use crate::scenario::workflow::SharedSteps;
 use crate::scenario::workflow::known_graph::POOL;
@@ -228,6 +229,15 @@ impl ScenarioFile {
     /// copied only if `with_workload` is true.
     fn apply_settings(&self, settings: &[(String, &Node)], with_workload: bool) -> Result<Node, Problems> {
         let mut root = base_of_point(&self.root, with_workload);
+        // Without the workload, `put` cannot see that `none` has to remove the limits of a recording.
+        let lifted = settings.iter().find(|(path, value)| is_none(value) && is_limit_per_minute(path));
+        if let Some((_, value)) = lifted
+            && self.recording().is_some()
+            && root.key("rate_limits").is_none()
+        {
+            remove_logged_limits(&mut root, value);
+        }
+
         for (path, value) in settings {
             if let Err((at, why)) = put(&mut root, path, (*value).clone()) {
                 let message = format!("\"{at}\" {why}");

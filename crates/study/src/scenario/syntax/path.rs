@@ -110,11 +110,20 @@ fn switch_off(root: &mut Node, path: &str, value: &Node) -> bool {
     if !path.starts_with(FIRST_LIMIT) || !is_unlimited {
         return false;
     }
-    // Any stated limit replaces those of a log, so `none` must do so too.
-    if path.ends_with("_per_minute") && may_have_logged_limits(root) {
-        return root.set(RATE_LIMITS, Node { kind: NodeKind::List(Vec::new()), ..*value }).is_ok();
+    if is_limit_per_minute(path) && may_have_logged_limits(root) {
+        remove_logged_limits(root, value);
     }
     true
+}
+
+pub(in crate::scenario) fn is_limit_per_minute(path: &str) -> bool {
+    path.starts_with(FIRST_LIMIT) && path.ends_with("_per_minute")
+}
+
+/// States that there are no rate limits. Any stated limit replaces those of a log, so the value `none` must do so too.
+pub(in crate::scenario) fn remove_logged_limits(root: &mut Node, none: &Node) {
+    // This fails only if the document is not a map, which is reported when it is checked.
+    let _ = root.set(RATE_LIMITS, Node { kind: NodeKind::List(Vec::new()), ..*none });
 }
 
 /// Returns true if the work is a recording, or the agents have a profile that may have been learned from one.
