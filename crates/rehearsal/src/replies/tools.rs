@@ -11,6 +11,7 @@ use percent_encoding::percent_decode_str;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::dialect::Headers;
 use super::exchange::rounded;
 use super::file::ReplyFile;
 use super::hash::{digest, hex};
@@ -94,7 +95,7 @@ impl ToolReply {
     }
 
     /// Reads the headers and the body from the reply's line. Returns `None` if the file has changed.
-    pub(crate) fn content(&self, line: &[u8]) -> Option<(Vec<(String, String)>, Vec<u8>)> {
+    pub(crate) fn content(&self, line: &[u8]) -> Option<(Headers, Vec<u8>)> {
         let stored = serde_json::from_slice::<ToolReply>(line).ok().filter(|stored| stored.exact == self.exact)?;
         let body = if stored.is_base64 { STANDARD.decode(stored.body).ok()? } else { stored.body.into_bytes() };
         // The file may have been edited.

@@ -81,7 +81,8 @@ impl Proxy {
         let shared = Arc::clone(&state);
         let server = LocalServer::start(move |stream, session| drop(shared.serve(stream, session)))?;
         let mut gateways = Vec::new();
-        for gateway in policy.gateways.iter().cloned() {
+        for gateway in &policy.gateways {
+            let gateway = gateway.clone();
             let shared = Arc::clone(&state);
             gateways.push(LocalServer::start(move |stream, _| drop(gateway.serve(&shared, stream)))?);
         }
