@@ -25,7 +25,9 @@ pub(super) fn draw_examples(findings: &Findings) -> Result<Vec<(String, String)>
 
     let mut logs = Vec::new();
     for run in examples.iter().map(|&position| &findings.runs[position]) {
-        logs.push((format!("The calls under {}", flag_value(run)), &run.log, run.seconds));
+        // A deadlock stops the clock, but its unanswered call should not look short.
+        let shortest_s = if run.exit_code.is_none() { findings.clean_runs[run.clean].seconds } else { 0.0 };
+        logs.push((format!("The calls under {}", flag_value(run)), &run.log, run.seconds.max(shortest_s)));
     }
     let clean = &findings.clean_runs[examples.first().map_or(0, |&first| findings.runs[first].clean)];
     logs.push(("The calls of the clean run".to_owned(), &clean.log, clean.seconds));
@@ -33,7 +35,7 @@ pub(super) fn draw_examples(findings: &Findings) -> Result<Vec<(String, String)>
     let mut pictures = Vec::new();
     for (heading, log, seconds) in logs.into_iter().filter(|(_, log, _)| !log.calls.is_empty()) {
         let trace = read_calls(&|out| write_calls(log, seconds, out))?;
-        let picture = trace.and_then(|trace| log_timeline(&heading, &trace));
+        let picture = trace.and_then(|trace| log_timeline("Calls by step", &trace));
         pictures.extend(picture.map(|picture| (heading, picture)));
     }
     Ok(pictures)
