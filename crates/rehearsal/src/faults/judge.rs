@@ -63,7 +63,7 @@ pub(super) fn count<T: Ord>(items: impl Iterator<Item = T>) -> BTreeMap<T, usize
     counts
 }
 
-fn outputs<'a>(runs: [&'a SeenRun; 2]) -> [Output<'a>; 2] {
+fn outputs(runs: [&SeenRun; 2]) -> [Output<'_>; 2] {
     let replies = Phrases::from_replies(runs.iter().flat_map(|run| run.calls()).map(|call| call.text.as_str()));
     runs.map(|run| Output::new(&run.observation, &replies))
 }

@@ -28,6 +28,8 @@ pub trait Host {
     fn call_cost(&self, call: &LoggedCall) -> Option<f64>;
 }
 
+type Measurement = Result<Measured, Box<Distrust>>;
+
 /// A run that can be judged.
 struct Measured {
     seen: SeenRun,
@@ -127,11 +129,10 @@ impl Search<'_> {
             combinations.push(with_trial(&clean.combination, trial));
         }
 
-        let runs = self.run_all(stage, &combinations, &mut |search, position, result| {
+        self.run_all(stage, &combinations, &mut |judging, position, result| {
             let (clean, fault) = &faults[position];
-            search.judge(*clean, fault, result)
-        })?;
-        Ok(runs)
+            judging.judge(*clean, fault, result)
+        })
     }
 
     /// Makes the runs of a stage, and converts each as it ends, because outputs can be large.
@@ -139,7 +140,7 @@ impl Search<'_> {
         &mut self,
         stage: Stage,
         combinations: &[Combination],
-        convert: &mut dyn FnMut(&Judging<'_>, usize, Result<Measured, Box<Distrust>>) -> T,
+        convert: &mut dyn FnMut(&Judging<'_>, usize, Measurement) -> T,
     ) -> Result<Vec<(usize, T)>, LaunchError> {
         let mut results = Vec::new();
         if self.is_over || combinations.is_empty() {
@@ -177,7 +178,7 @@ struct Judging<'a> {
 }
 
 impl Judging<'_> {
-    fn judge(&self, clean: usize, fault: &Fault, result: Result<Measured, Box<Distrust>>) -> FaultyRun {
+    fn judge(&self, clean: usize, fault: &Fault, result: Measurement) -> FaultyRun {
         let mut run = FaultyRun {
             clean,
             kind: fault.kind,
@@ -208,7 +209,7 @@ fn with_trial(combination: &Combination, trial: Trial) -> Combination {
     combination
 }
 
-fn measure(host: &mut dyn Host, stage: Stage, combination: &Combination, run: Run) -> Result<Measured, Box<Distrust>> {
+fn measure(host: &mut dyn Host, stage: Stage, combination: &Combination, run: Run) -> Measurement {
     let mut observed = None;
     let mut unwritten = Vec::new();
     for remark in run.remarks {
