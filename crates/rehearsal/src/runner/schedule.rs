@@ -60,7 +60,8 @@ impl Rehearsal {
                     break;
                 }
 
-                let handled = match messages.recv().expect("this thread holds a sender") {
+                let Ok(message) = messages.recv() else { break };
+                let handled = match message {
                     Message::News(position, news) => report(Event::Running(position, &combinations[position], news)),
                     Message::Ended(position, verdict) => queue.end(position, verdict, report),
                 };

@@ -50,11 +50,11 @@ impl Queueing {
         threads.refresh();
         let delays = threads.take_delays();
         let Traffic { late_seconds, wakeups, .. } = clock.traffic();
-        let sum = delays.sum_seconds + late_seconds - self.late_seconds;
+        let sum = delays.sum + late_seconds - self.late_seconds;
 
         // Threads that wait side by side hold the run up only once. The kernel counts a wait when it ends, so a single
         // one can be longer than the interval.
-        let most = self.last_sample.elapsed().as_secs_f64().max(delays.longest_seconds);
+        let most = self.last_sample.elapsed().as_secs_f64().max(delays.longest);
         if self.has_served {
             self.since_reply += sum.min(most);
         } else {

@@ -27,13 +27,13 @@ pub(super) struct Process {
     pub(super) children: Vec<u32>,
 }
 
-/// The waits for a core that have ended.
+/// The waits for a core that have ended, in seconds.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Delays {
-    pub(super) sum_seconds: f64,
-    pub(super) longest_seconds: f64,
+    pub(super) sum: f64,
+    pub(super) longest: f64,
     /// The time in which threads have run or waited for a core. It is never reset.
-    active_seconds: f64,
+    active: f64,
 }
 
 pub(super) struct Threads<'a> {
@@ -103,13 +103,13 @@ impl<'a> Threads<'a> {
     }
 
     pub(super) fn take_delays(&mut self) -> Delays {
-        let rest = Delays { active_seconds: self.delays.active_seconds, ..Delays::default() };
+        let rest = Delays { active: self.delays.active, ..Delays::default() };
         std::mem::replace(&mut self.delays, rest)
     }
 
     /// Returns how long threads had run or waited for a core at the last refresh.
     pub(super) fn active_seconds(&self) -> f64 {
-        self.delays.active_seconds
+        self.delays.active
     }
 
     pub(super) fn count(&self) -> usize {
@@ -168,9 +168,9 @@ impl Thread {
         }
 
         let seconds = counters.queued_ns.saturating_sub(self.counters.queued_ns) as f64 / 1e9;
-        delays.active_seconds += seconds + counters.running_ns.saturating_sub(self.counters.running_ns) as f64 / 1e9;
-        delays.sum_seconds += seconds;
-        delays.longest_seconds = delays.longest_seconds.max(seconds);
+        delays.active += seconds + counters.running_ns.saturating_sub(self.counters.running_ns) as f64 / 1e9;
+        delays.sum += seconds;
+        delays.longest = delays.longest.max(seconds);
         self.counters = counters;
         self.deadline = None;
         self.children = None;
