@@ -64,7 +64,6 @@ const KEYS: &[&str] = &[
 ];
 
 #[expect(clippy::struct_excessive_bools, reason = "each is a key of the row")]
-#[expect(clippy::struct_excessive_bools, reason = "each is a key of the row")]
 pub(super) struct Attempt {
     pub(super) start: Time,
     pub(super) end: Time,
