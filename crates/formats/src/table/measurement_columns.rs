@@ -647,6 +647,7 @@ impl Curves<'_> {
 
 /// The sort key of a measure; the lowest is the best. The fields are compared in order, and `false` sorts first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a key of the order")]
 struct Preference {
     is_sparse: bool,
     is_partial_time: bool,
