@@ -147,6 +147,30 @@ def test_tools_that_run_side_by_side_end_in_the_order_of_their_starts(rehearser,
     assert len(figures(rehearser.rehearse(command, "--clock", "virtual"))) == 1
 
 
+def test_threads_and_jobs_start_in_the_order_of_their_launches(rehearser):
+    # The earlier ones compute for longer, so that the later ones would overtake them.
+    source = """
+        import threading, time
+        from concurrent.futures import ThreadPoolExecutor
+        order = []
+        def work(number):
+            end = time.thread_time() + 0.02 * (4 - number)
+            while time.thread_time() < end: pass
+            order.append(number)
+            ask()
+        threads = [threading.Thread(target=work, args=[number]) for number in range(4)]
+        with ThreadPoolExecutor(4) as pool:
+            for _ in range(2): list(pool.map(work, range(4)))
+        for thread in threads: thread.start()
+        for thread in threads: thread.join()
+        assert order == [0, 1, 2, 3] * 3, order
+    """
+    rehearser.record_one_call()
+    rehearser.set_call_times(100)
+    result = rehearser.rehearse(rehearser.python(source), "--clock", "virtual")
+    assert span(result) == 300 and len(figures(result)) == 12
+
+
 def test_seed_decides_the_random_numbers_and_each_process_has_its_own(rehearser):
     source = """
         import multiprocessing, random, subprocess, time

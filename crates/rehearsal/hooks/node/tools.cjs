@@ -4,7 +4,7 @@
 const { report } = require("./events.cjs");
 
 // Each is a host, which may have a port.
-const TOOLS = (process.env.BROOKS_TOOLS ?? "").split(",").filter(Boolean);
+const TOOLS = (process.env.BROOKS_TOOL_HOSTS ?? "").split(",").filter(Boolean);
 const COUNT_ENDPOINT = /(\/messages\/count_tokens|\/responses\/input_tokens|:countTokens|\/count-tokens:rawPredict)$/;
 
 /** @type {Set<string>} */

@@ -59,6 +59,7 @@ const HOOKS: &[(&str, &str)] = hooks![
     "python/_brooks_record/clock/board.py",
     "python/_brooks_record/clock/contacts.py",
     "python/_brooks_record/clock/readings.py",
+    "python/_brooks_record/clock/turns.py",
     "python/_brooks_record/clock/waits.py",
     "python/_brooks_record/content.py",
     "python/_brooks_record/endpoints.py",

@@ -50,7 +50,7 @@ impl ReplyReceiver {
         });
 
         let server = server.map_err(LaunchError::cannot_listen)?;
-        command.env("BROOKS_REPLIES", server.variable()).env("BROOKS_TOOLS", tools.join(","));
+        command.env("BROOKS_REPLIES", server.variable()).env("BROOKS_TOOL_HOSTS", tools.join(","));
         Ok(ReplyReceiver { server, exchanges, tool_exchanges })
     }
 

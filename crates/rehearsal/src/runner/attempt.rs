@@ -212,7 +212,7 @@ impl Job<'_> {
         let stand_in = stand_in.map_err(LaunchError::cannot_listen)?;
 
         command.env("BROOKS_STAND_IN", stand_in.server.variable());
-        command.env("BROOKS_TOOLS", Vec::from_iter(replies.index.tools().hosts.iter().cloned()).join(","));
+        command.env("BROOKS_TOOL_HOSTS", Vec::from_iter(replies.index.tools().hosts.iter().cloned()).join(","));
         environment::replace_keys(command, &replies.index);
         environment::guard_network(command, &self.shared.network, &sandbox.proxy);
         sandbox.copy.enter(command);

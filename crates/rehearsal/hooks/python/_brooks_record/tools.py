@@ -9,7 +9,7 @@ from .events import report
 from .guard import host_name
 
 # Each is a host, which may have a port.
-TOOLS = os.environ.get("BROOKS_TOOLS", "").split(",")
+TOOLS = os.environ.get("BROOKS_TOOL_HOSTS", "").split(",")
 USUAL_PORTS = (None, 80, 443)
 COUNT_ENDPOINT = re.compile(r"(/messages/count_tokens|/responses/input_tokens|:countTokens|/count-tokens:rawPredict)$")
 

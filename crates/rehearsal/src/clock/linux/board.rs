@@ -2,6 +2,7 @@
 //!
 //! - `board` is an array of doubles: the fields of [`Header`], and then a slot for each thread id. A slot is 0, or the
 //!   time until which that thread is in a declared wait. Times are whole microseconds on the program's monotonic clock.
+//!   A fraction ranks the waits that end at the same time.
 //! - Each such thread has a named pipe under its id, its bell. A process has hooks while its first thread's bell is open.
 //! - `reports` gets a line of JSON for each [`Report`]. A hook that cannot append to it deletes it.
 //! - `stacks` gets the stacks of a Python process when it receives SIGURG.

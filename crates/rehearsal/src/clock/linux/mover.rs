@@ -224,6 +224,9 @@ impl<'a> Mover<'a> {
             Motion::Standing(mut standing) => {
                 standing.count_computing(self.setup, cpu_seconds - self.contacts.compiled_seconds);
                 let outside = standing.left_out.outside_calls();
+                // The processes that are left may need time to clean up.
+                let _ = self.board.flow(self.setup.clock.now() - self.setup.clock.real_seconds());
+                self.board.ring_all();
                 Findings { seconds: self.setup.clock.now(), outside, is_exact: true, ..Findings::default() }
             }
         };

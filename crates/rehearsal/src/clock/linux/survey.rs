@@ -28,6 +28,8 @@ impl From<ProcError> for Obstacle {
 pub(super) struct Timer {
     /// In microseconds.
     pub(super) deadline: u64,
+    /// Jobs of a pool that start at one instant go in the order in which they were submitted.
+    rank: u32,
     /// The number of the event after which it was set. Which thread does a job is chance, but this is not.
     set_after: u64,
     pub(super) thread: u32,
@@ -162,7 +164,8 @@ fn timer(thread: &mut Thread, id: u32, time: f64, rests: u64) -> Option<Timer> {
     if thread.waiting_since.0.to_bits() != time.to_bits() {
         thread.waiting_since = (time, rests);
     }
-    time.is_finite().then_some(Timer { deadline: time as u64, set_after: thread.waiting_since.1, thread: id })
+    let rank = (time.fract() * f64::from(u32::MAX)) as u32;
+    time.is_finite().then_some(Timer { deadline: time as u64, rank, set_after: thread.waiting_since.1, thread: id })
 }
 
 /// Returns the time at which a thread's wait ends, if the thread has not run since the refresh.

@@ -1,6 +1,7 @@
 """Puts a Python process on the virtual clock of `brooks rehearse`. The folder node/clock does the same for Node.
 
-`readings` replaces the clocks, `waits` declares the waits, and `contacts` reports the clocks that cannot be replaced.
+`readings` replaces the clocks, `waits` declares the waits, `turns` orders the starts of threads, and `contacts` reports
+the clocks that cannot be replaced.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ from . import board, contacts, readings, waits
 PATCHES = {
     "_time_machine": readings.patch_time_machine,
     "asyncio.base_events": readings.patch_event_loop,
+    waits.POOL_MODULE: waits.patch_thread_pool,
     "datetime": readings.patch_datetime,
     "selectors": waits.patch_selectors,
     "socket": waits.patch_socket,

@@ -117,6 +117,12 @@ class Bell:
         except OSError:
             pass
 
+    def silence(self) -> None:
+        try:  # noqa: SIM105
+            os.read(self.descriptor, 4096)
+        except BlockingIOError:
+            pass
+
     def __del__(self) -> None:
         try:
             if self.is_open():

@@ -14,6 +14,7 @@ import sys
 from .board import MICROSECONDS, STANDING, Bell, now, own_bell, real_sleep, slots
 from .contacts import STAND_IN, is_own_socket
 from .readings import keep_lead
+from .turns import note_submission, rank_of, take_turn
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -25,6 +26,7 @@ MIN_SECONDS = 0.002
 MAX_POLL_MILLISECONDS = 86_400_000
 # A timeout that was computed from two readings may be this many microseconds too long.
 ROUNDING_ERROR = 0.01
+POOL_MODULE = "concurrent.futures.thread"
 INTERNAL_FILES = ("pipe:", "pidfd:", "anon_inode:[eventfd]", "anon_inode:[pidfd]")
 
 real_select = select.select
@@ -38,6 +40,10 @@ def bell_for(seconds: Any) -> Bell | None:
     if _thread.allocate_lock is not new_lock or not isinstance(seconds, (int, float)):
         return None
     return own_bell() if seconds > (0 if slots[STANDING] else MIN_SECONDS) else None
+
+
+def bell_for_turn() -> Bell | None:
+    return bell_for(FOREVER) if slots[STANDING] else None
 
 
 def whole_microseconds(seconds: float) -> float:
@@ -71,19 +77,12 @@ def declared_wait(
             if any(descriptor != bell.descriptor for descriptor, _ in ready):
                 break
             if ready:
-                silence(bell)
+                bell.silence()
         return True
     finally:
         slots[bell.slot] = outer_wait
         if outer_wait:
             bell.ring()
-
-
-def silence(bell: Bell) -> None:
-    try:  # noqa: SIM105
-        os.read(bell.descriptor, 4096)
-    except BlockingIOError:
-        pass
 
 
 def sleep(seconds: float) -> None:
@@ -144,8 +143,8 @@ def patch_subprocess(module: Any) -> None:
         """Children that run side by side end in any order. Their ends are events, so the threads go on one by one."""
         was_running = self.returncode is None
         code = wait(self, timeout)
-        if was_running and slots[STANDING]:
-            sleep(1 / MICROSECONDS)
+        if was_running:
+            take_turn(bell_for_turn())
         return code
 
     module.Popen._wait = wait_in_turn
@@ -196,6 +195,9 @@ def patch_join(module: Any) -> None:
     def run(self: Any) -> None:
         joiners[id(self)] = []
         try:
+            # The thread that has started this one waits for it. The jobs of a pool take their own turns.
+            if getattr(getattr(self, "_target", None), "__module__", "") != POOL_MODULE:
+                take_turn(bell_for_turn())
             real_run(self)
         finally:
             for waiter in list(joiners.pop(id(self), [])):
@@ -219,6 +221,24 @@ def patch_join(module: Any) -> None:
     module.Thread._bootstrap_inner = run
     module.Thread.join = join
     os.register_at_fork(after_in_child=joiners.clear)
+
+
+def patch_thread_pool(module: Any) -> None:
+    real_init = module._WorkItem.__init__
+    real_run = module._WorkItem.run
+
+    def __init__(self: Any, *arguments: Any) -> None:
+        real_init(self, *arguments)
+        note_submission(self)
+
+    def run(self: Any, *arguments: Any) -> None:
+        rank = rank_of(self)
+        if rank:
+            take_turn(bell_for_turn(), rank)
+        real_run(self, *arguments)
+
+    module._WorkItem.__init__ = __init__
+    module._WorkItem.run = run
 
 
 def is_internal_socket(connection: Any) -> bool:
