@@ -40,6 +40,18 @@ def test_litellm_records_each_call_once(recorder):
     assert_complete(recorder.run_cleanly(recorder.python(source)).rows)
 
 
+def test_messages_api_of_litellm_is_named_as_unseen(recorder):
+    source = """
+        import asyncio, litellm
+        ask()
+        asyncio.run(litellm.anthropic.messages.acreate(api_base=URL, max_tokens=9, **body("anthropic/claude-sonnet-5")))
+    """
+    result = recorder.run(recorder.python(source))
+
+    assert (result.code, len(recorder.server.models)) == (0, 2), result.stderr
+    assert [row["unseen"] for row in result.rows] == ["LiteLLM's Rust client"]
+
+
 def test_langchain(recorder):
     source = """
         import asyncio

@@ -208,7 +208,7 @@ def test_program_without_the_hook_stops_the_rehearsal(rehearser: Rehearser, endi
     result = rehearser.result(rehearser.start_rehearsal([sys.executable, "-I", script, "{n}"], sizes="1,2,3"))
 
     message = " ".join(result.stderr.split())
-    assert (result.code, result.rows, rehearser.provider.connections) == (1, [], 1)
+    assert (result.code, result.rows, rehearser.provider.connections) == (1, [], 0)
     assert "may have reached the provider" in message and "No Python or Node process loaded the recorder" in message
     assert "size 2" not in message and "--allow-network" not in message
 

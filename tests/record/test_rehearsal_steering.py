@@ -58,6 +58,14 @@ def test_replies_that_name_tasks_leave_only_the_recorded_size(rehearser: Rehears
     assert "No result at size 4" in (rehearser.folder / "page.html").read_text()
 
 
+def test_recorded_size_is_found_beside_an_axis(rehearser: Rehearser) -> None:
+    command = rehearser.python(NAMED_TASKS)
+    rehearser.record([*command, "3", "2"])
+    result = rehearser.rehearse([*command, "{n}", "{rounds}"], "--axis", "rounds=5", sizes="3,4")
+
+    assert sizes_of(result) == [3] and "at the recorded size 3" in message_of(result)
+
+
 def test_size_in_the_preparation_is_confirmed_by_a_run(rehearser: Rehearser) -> None:
     (rehearser.folder / "size").write_text("3")
     command = rehearser.python(NAMED_TASKS)

@@ -139,8 +139,8 @@ runs:
         FAULTS: ${{ inputs.faults }}
         ARGUMENTS: ${{ inputs.rehearse-arguments }}
       run: |
-        if [[ -z "$COMMAND" || -z "$REPLIES" || -z "$SIZES$FAULTS" ]]; then
-          echo "::error title=brooks rehearse::a rehearsal needs the inputs rehearse and replies, and sizes or faults"
+        if [[ -z "$COMMAND" || -z "$REPLIES" ]]; then
+          echo "::error title=brooks rehearse::a rehearsal needs the inputs rehearse and replies"
           exit 2
         fi
         arguments=("$REPLIES")
@@ -158,12 +158,11 @@ runs:
         rehearse() { "$RUNNER_TEMP/brooks/bin/brooks" rehearse "${arguments[@]}" "$@" -- "$BASH" -ec "$COMMAND"; }
         [[ -z "$FAULTS" ]] || rehearse "--faults=$FAULTS"
 
-        # Without sizes, brooks refuses a budget or a deadline, so that neither is ignored.
         option reps "$REPS"
         option deadline "$DEADLINE"
         option budget "$BUDGET"
         option model "$MODEL"
-        [[ -z "$SIZES$REPS$DEADLINE$BUDGET$MODEL" ]] || rehearse
+        [[ -n "$FAULTS" && -z "$SIZES$REPS$DEADLINE$BUDGET$MODEL" ]] || rehearse
     - name: Check the baselines
       shell: bash
       working-directory: ${{ inputs.working-directory }}

@@ -88,6 +88,33 @@ fn rewording_changes_no_round_at_any_size_or_order() {
 }
 
 #[test]
+fn swap_gives_every_call_another_reply_even_if_it_is_reworded() {
+    for verb in ["Describe", "Depict"] {
+        let calls = [0, 1, 2].map(|item| call(&chat(&format!("Describe item {item}")), &says(&speech(item))));
+        let mut rehearsal = Rehearsal::new(&calls);
+        let conditions = RunConditions { swapped_steps: BTreeSet::from([0]), ..RunConditions::as_recorded(1) };
+        rehearsal.provider = Provider::new(&rehearsal.file, &conditions);
+
+        let positions = [0, 1, 2].map(|item| rehearsal.position(&chat(&format!("{verb} item {item}"))));
+        assert_eq!(positions, [1, 2, 0], "{verb}");
+    }
+}
+
+#[test]
+fn planner_is_told_the_size_but_a_numbered_reviewer_is_not() {
+    let calls = ["Ask 3", "Work", "Work"].map(|prompt| call(&chat(prompt), "{}"));
+    for (second, start_s, told_step) in [("Work", 2.0, Some(0)), ("Ask 5", 2.0, None), ("Work", 0.0, None)] {
+        let mut rehearsal = Rehearsal::from_runs(&[(3, &calls[..])], &[], None);
+        rehearsal.provider = Provider::new(&rehearsal.file, &RunConditions::as_recorded(6));
+        for (prompt, now_s) in [("Ask 6", 0.0), (second, start_s), ("Work", 4.0)] {
+            rehearsal.decide(&chat(prompt), now_s);
+        }
+
+        assert_eq!(rehearsal.provider.conduct().step_told_size(6, 3), told_step, "{second} at {start_s}");
+    }
+}
+
+#[test]
 fn only_the_reworded_step_has_changed_at_any_size() {
     for size in [2, 4, 8] {
         for (wording, change) in [(DEBATER, None), ("Argue your best view.", Some(StepChange::Prompt))] {

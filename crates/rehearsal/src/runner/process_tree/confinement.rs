@@ -5,7 +5,8 @@ use std::path::PathBuf;
 use std::process::{Child, Command};
 
 use landlock::{
-    ABI, AccessFs, Ruleset, RulesetAttr, RulesetCreatedAttr, RulesetError, RulesetStatus, path_beneath_rules,
+    ABI, AccessFs, CompatLevel, Compatible, Ruleset, RulesetAttr, RulesetCreatedAttr, RulesetError, RulesetStatus,
+    path_beneath_rules,
 };
 
 /// The first version that also covers truncation.
@@ -30,6 +31,8 @@ pub(super) fn spawn(
 
 fn restrict_thread(writable: &[PathBuf]) -> Result<RulesetStatus, RulesetError> {
     let writes = AccessFs::from_write(VERSION);
-    let ruleset = Ruleset::default().handle_access(writes)?.create()?;
+    // Before Linux 5.19, Landlock refuses every move to another folder, so only the hooks guard there.
+    let moves = Ruleset::default().set_compatibility(CompatLevel::SoftRequirement).handle_access(AccessFs::Refer)?;
+    let ruleset = moves.set_compatibility(CompatLevel::BestEffort).handle_access(writes)?.create()?;
     Ok(ruleset.add_rules(path_beneath_rules(writable, writes))?.restrict_self()?.ruleset)
 }

@@ -28,6 +28,9 @@ pub(super) enum Halt {
 /// A step, and the sign that it shows.
 type Finding = Option<(usize, Sign)>;
 
+/// The values of the axes in a run with a swap, and the swapped steps.
+type Swap = (Axes, BTreeSet<usize>);
+
 #[derive(Default)]
 pub(in crate::runner) struct Probes {
     /// The sizes that the file states, or that the numbers in the recorded command show.
@@ -37,8 +40,7 @@ pub(in crate::runner) struct Probes {
     /// True if the recorded command is known to have had those values.
     knows_arguments: bool,
     confirmed_sizes: Mutex<Option<Vec<u32>>>,
-    /// The result of each swap, by its steps.
-    swaps: Mutex<BTreeMap<BTreeSet<usize>, Finding>>,
+    swaps: Mutex<BTreeMap<Swap, Finding>>,
 }
 
 impl Probes {
@@ -54,14 +56,22 @@ impl Probes {
         // A command without the placeholder runs at its own size only.
         let is_sized = has_placeholder(&settings.words);
         let sizes = if is_sized { file.possible_sizes() } else { vec![first.size()] };
-        let all_arguments: BTreeSet<&Axes> = combinations.iter().map(|combination| &combination.arguments).collect();
-        let mut matches = Vec::new();
-        for arguments in all_arguments {
+        let mut all_arguments: BTreeSet<Axes> = combinations.iter().map(|run| run.arguments.clone()).collect();
+        // The recorded value of an axis need not be among the rehearsed ones.
+        for (name, _) in first.arguments.0.iter().filter(|(_, value)| value.parse::<u32>().is_ok()) {
+            let numbers = file.numbers().iter().map(u32::to_string);
+            all_arguments.extend(numbers.map(|number| first.arguments.clone().with(name, &number)));
+        }
+
+        let mut matches: Vec<(u32, &Axes)> = Vec::new();
+        for arguments in &all_arguments {
             let fitting = sizes.iter().filter(|&&size| has_recorded_numbers(settings, &plain_run(size, arguments)));
             matches.extend(fitting.map(|&size| (size, arguments)));
         }
 
-        if let [(_, arguments)] = matches[..] {
+        if let Some(&(_, arguments)) = matches.first()
+            && matches.iter().all(|&(_, other)| other == arguments)
+        {
             self.arguments = Some(arguments.clone());
             self.knows_arguments = true;
         }
@@ -85,8 +95,17 @@ impl Probes {
 }
 
 fn has_recorded_numbers(settings: &Settings, run: &Combination) -> bool {
+    let file = &settings.replies.index;
     let words: Vec<OsString> = settings.words.iter().map(|word| run.fill_word(word)).collect();
-    small_numbers(&words) == settings.replies.index.numbers()
+    let mut numbers = small_numbers(&words);
+    // A command that was recorded at stated sizes may have had the placeholder itself.
+    if numbers != file.numbers()
+        && file.runs().iter().any(|recorded| recorded.size == Some(run.size()))
+        && let Some(place) = numbers.iter().position(|&number| number == run.size())
+    {
+        numbers.remove(place);
+    }
+    numbers == file.numbers()
 }
 
 fn has_size_in_preparation(settings: &Settings) -> bool {
@@ -117,8 +136,9 @@ pub(super) fn recorded_sizes(job: &Job<'_>) -> Result<Vec<u32>, Halt> {
     if let Some(sizes) = &*confirmed {
         return Ok(sizes.clone());
     }
+    let arguments = probes.arguments.clone().unwrap_or_default();
     for size in job.shared.settings.replies.index.possible_sizes().into_iter().take(MAX_GUESSES) {
-        if let Some(conduct) = probe(job, size, &BTreeSet::new())?
+        if let Some(conduct) = probe(job, plain_run(size, &arguments))?
             && conduct.steps_with_new_prompts().is_empty()
             && conduct.calls() == recorded(job, size).calls()
         {
@@ -136,26 +156,33 @@ pub(super) fn swap(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Result<
         return Ok(None);
     }
 
-    let mut swaps = job.shared.probes.swaps.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(finding) = swaps.get(&steps) {
+    // If the recorded values of the axes are unknown, the run's own are the best guess.
+    let probes = &job.shared.probes;
+    let arguments = match &probes.arguments {
+        Some(known) if probes.knows_arguments => known,
+        _ => &job.combination.arguments,
+    };
+    let key = (arguments.clone(), steps.clone());
+    let mut swaps = probes.swaps.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(finding) = swaps.get(&key) {
         return Ok(finding.clone());
     }
-    let swapped = probe(job, size, &steps)?;
+
+    let mut run = plain_run(size, arguments);
+    run.conditions.swapped_steps.clone_from(&steps);
+    let swapped = probe(job, run)?;
     let mut finding = compare(size, &steps, &recorded, swapped.as_ref());
     if finding.is_some() {
         // The program may have been edited since the recording.
-        let plain = probe(job, size, &BTreeSet::new())?;
+        let plain = probe(job, plain_run(size, arguments))?;
         finding = plain.and_then(|plain| compare(size, &steps, &plain, swapped.as_ref()));
     }
-    swaps.insert(steps, finding.clone());
+    swaps.insert(key, finding.clone());
     Ok(finding)
 }
 
 /// Makes a run that the user does not see. Returns `None` if it has no result.
-fn probe(job: &Job<'_>, size: u32, swapped_steps: &BTreeSet<usize>) -> Result<Option<Conduct>, Halt> {
-    let mut combination = plain_run(size, &job.shared.probes.arguments.clone().unwrap_or_default());
-    combination.conditions.swapped_steps.clone_from(swapped_steps);
-
+fn probe(job: &Job<'_>, mut combination: Combination) -> Result<Option<Conduct>, Halt> {
     let mut jumps = job.shared.timekeeper.jumps();
     loop {
         if jumps == Jumps::Never {
