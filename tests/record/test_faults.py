@@ -117,7 +117,7 @@ WEAK = {
         "silent",
         "cut dropped",
     ),
-    "paired by arrival": ("batch(careful, as_completed)", "differs", "error burst limit hang slow"),
+    "paired by arrival": ("batch(careful, as_completed)", "differs", "error burst hang slow"),
     "half a stream kept": (
         "batch(lambda item: retry(lambda parts=[]: streamed(item, parts)))",
         "differs",
@@ -262,6 +262,30 @@ def test_search_that_tests_nothing_does_not_pass(rehearser):
 
     result = search(rehearser, rehearser.python("ask()\nsys.exit(3)"), "all")
     assert (result.code, result.stdout) == (1, "") and "failed with exit code 3" in result.stderr
+
+
+def test_quoted_output_has_no_secret(rehearser):
+    rehearser.environment["DATABASE_PASSWORD"] = "kq7Vw2ZrTx9Lm"
+    source = "print(os.environ['DATABASE_PASSWORD'], os.getpid(), careful('Hello'))"
+
+    result = search(rehearser, record(rehearser, source), "error", "--format", "json")
+
+    assert "two clean runs differ" in result.stdout and "kq7Vw2ZrTx9Lm" not in result.stdout
+
+
+def test_failure_that_a_database_may_hold_is_only_a_note(rehearser):
+    source = """
+        open("state.db", "wb").write(bytes(8))
+        try:
+            print(careful("Hello"))
+        except OSError:
+            pass
+        """
+
+    found = document(rehearser, record(rehearser, source), "rejected")
+
+    assert (found["problems"], outcomes(found)) == ([], {"rejected": "ignores"})
+    assert any("file that brooks cannot read" in note["text"] for note in found["notes"])
 
 
 def test_fallback_to_an_unrecorded_model_is_not_tested(rehearser):

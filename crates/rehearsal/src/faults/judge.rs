@@ -218,7 +218,7 @@ impl Comparison<'_> {
             _ => (f64::from(call.input_tokens) + f64::from(call.output_tokens)).max(1.0),
         };
         let share = lost.iter().copied().map(worth).sum::<f64>() / self.clean.finished().map(worth).sum::<f64>();
-        (share > MAX_LOST_SHARE).then_some(Symptom::Discards { replies: lost.len(), share })
+        (share > MAX_LOST_SHARE).then_some(Symptom::Discards { replies: lost.len(), share, has_prices })
     }
 
     fn repetition(&self) -> Option<Symptom> {

@@ -45,10 +45,12 @@ pub enum Symptom {
     SendsOften {
         attempts: usize,
     },
-    /// It keeps none of these replies, which are worth this share of a clean run.
+    /// It keeps none of these replies, which make up this share of a clean run's cost. Without prices, it is a share of
+    /// the tokens.
     Discards {
         replies: usize,
         share: f64,
+        has_prices: bool,
     },
 }
 

@@ -2,6 +2,7 @@
 
 use crate::cli::recordings::record::output::shown;
 use crate::cli::recordings::rehearse::distrust;
+use crate::cli::secrets;
 use crate::faults::{
     Behaviour, ChangedLine, CleanRun, FaultyRun, Findings, ProblemKind, Selection, Skip, Symptom, Untested, Verdict,
 };
@@ -92,10 +93,11 @@ pub(super) fn effect(symptom: &Symptom) -> String {
         Symptom::Crashes { code } => format!("the program fails with exit code {code}"),
         Symptom::PaysAgain { calls } => format!("the program pays again for {}", plural(calls, "finished call")),
         Symptom::SendsOften { attempts } => format!("the program sends one request {attempts} times"),
-        Symptom::Discards { replies, share } => format!(
-            "the program fails and loses the replies of {}, which make up {} of a clean run's cost",
+        Symptom::Discards { replies, share, has_prices } => format!(
+            "the program fails and loses the replies of {}, which make up {} of a clean run's {}",
             plural(replies, "finished call"),
-            number::percent(*share)
+            number::percent(*share),
+            if *has_prices { "cost" } else { "tokens" }
         ),
     }
 }
@@ -125,11 +127,12 @@ pub(super) fn evidence(symptom: &Symptom) -> Vec<String> {
             vec![format!("It waits at {}.", listed(&first_few(places, MAX_NAMED_ITEMS)))]
         }
         Symptom::Differs(ChangedLine::Replaced { clean, now }) => {
+            let [clean, now] = [clean, now].map(|line| masked(line));
             let shared = clean.chars().zip(now.chars()).take_while(|(one, other)| one == other).count();
-            vec![format!("Clean:  {}", quoted_from(clean, shared)), format!("Faulty: {}", quoted_from(now, shared))]
+            vec![format!("Clean:  {}", quoted_from(&clean, shared)), format!("Faulty: {}", quoted_from(&now, shared))]
         }
-        Symptom::Differs(ChangedLine::Missing(line)) => vec![format!("Missing: {}", quoted_from(line, 0))],
-        Symptom::Differs(ChangedLine::Doubled(line)) => vec![format!("Written again: {}", quoted_from(line, 0))],
+        Symptom::Differs(change @ ChangedLine::Missing(_)) => vec![format!("Missing: {}", quoted(change))],
+        Symptom::Differs(change @ ChangedLine::Doubled(_)) => vec![format!("Written again: {}", quoted(change))],
         _ => Vec::new(),
     }
 }
@@ -143,7 +146,12 @@ fn quoted_from(line: &str, position: usize) -> String {
 
 fn quoted(change: &ChangedLine) -> String {
     let (ChangedLine::Replaced { clean: line, .. } | ChangedLine::Missing(line) | ChangedLine::Doubled(line)) = change;
-    quoted_from(line, 0)
+    quoted_from(&masked(line), 0)
+}
+
+/// A report may be stored or shared, and the program may print a secret.
+fn masked(line: &str) -> String {
+    secrets::of_program().blanked(line).unwrap_or_else(|| line.to_owned())
 }
 
 /// Returns what is not a problem, and what could not be tested.
@@ -151,6 +159,7 @@ pub(super) fn notes(findings: &Findings, selection: &Selection, file: &ReplyFile
     let runs = &findings.runs;
     let mut texts = Vec::new();
     texts.extend([FaultKind::Truncated, FaultKind::Empty].into_iter().filter_map(|kind| note_on_text(runs, kind)));
+    texts.extend(note_on_unread_files(runs));
     let timeouts = runs.iter().filter_map(|run| Some((run, run.verdict.long_timeout_s?)));
     if let Some((run, seconds)) = timeouts.rev().max_by(|(_, one), (_, other)| one.total_cmp(other)) {
         texts.push(format!(
@@ -183,6 +192,16 @@ fn note_on_text(runs: &[FaultyRun], kind: FaultKind) -> Option<String> {
     let reply = if kind == FaultKind::Empty { "an empty reply" } else { "a truncated reply" };
     let tried = plural(tried.len(), "run");
     (ignored > 0).then(|| format!("the program uses {reply} without a warning, in {ignored} of {tried}"))
+}
+
+/// Names a run that would be silent, had the program not changed a file that cannot be read.
+fn note_on_unread_files(runs: &[FaultyRun]) -> Option<String> {
+    let mut ignored = runs.iter().filter(|run| matches!(run.verdict.behaviour, Behaviour::Ignores));
+    let run = ignored.find(|run| !run.kind.spoils_text() && run.verdict.symptoms.is_empty())?;
+    Some(format!(
+        "if {}, the program prints no warning and exits with 0, but it may report that in a file that brooks cannot read",
+        condition(run)
+    ))
 }
 
 fn notes_on_clean_run(clean: &CleanRun) -> Vec<String> {
