@@ -124,6 +124,9 @@ steps() {
     echo "all steps passed in $SECONDS s, with $total s of CPU"
 }
 
+# without_warnings COMMAND.. fails if the compiler warns. With -D warnings, one crate's warning would hide those of the crates above it.
+without_warnings() { "$@" 2>&1 | tee "$scratch/log" && ! grep -qE '^ *--> .*\.rs:' "$scratch/log"; }
+
 run_tests() { cargo test --locked --no-fail-fast "$@"; }
 
 # enter_python_tests copies the tests and examples of the package away from its sources, so that they import the installed one.
