@@ -76,6 +76,23 @@ def test_size_in_the_preparation_is_confirmed_by_a_run(rehearser: Rehearser) -> 
     assert "at the recorded size 3" in message_of(result)
 
 
+def test_agents_that_claim_tasks_give_a_larger_team_no_row(rehearser: Rehearser) -> None:
+    source = f"""{POOL}
+    left, chats = [f"T{{task}}" for task in range(6)], [[] for _ in range(n)]
+    def turn(number):
+        chats[number].append(dict(role="user", content=" ".join(left[number : number + 1])))
+        data = json.dumps(dict(model="echoes", messages=chats[number])).encode()
+        chats[number].append(json.load(urllib.request.urlopen(CHAT, data))["choices"][0]["message"])
+        return chats[number][-1]["content"].strip()
+    while left and len(chats[0]) < 16:
+        done = together(turn, range(n))
+        left = [task for task in left if task not in done]
+    """
+    result = rehearse(rehearser, source, 2, "2,3")
+
+    assert sizes_of(result) == [2] and "has 8 turns instead of 3" in message_of(result)
+
+
 def test_conversation_without_progress_has_no_result(rehearser: Rehearser) -> None:
     source = """
         messages = [dict(role="user", content="Say " + "again " * int(sys.argv[1]))]

@@ -1,10 +1,9 @@
 //! Chooses the recorded reply for a request, by the rules of the file's format.
 
-use std::collections::BTreeSet;
-
 use super::file::{Matching, ReplyFile};
 use super::first_format;
 use super::mismatch::{Difference, Mismatch};
+use super::provider::RunConditions;
 use super::request::Request;
 use super::steps::chooser as by_step;
 use crate::recorder::{RehearsedSteps, ReplyMatch};
@@ -54,10 +53,11 @@ impl Chooser {
         }
     }
 
-    /// Gives each reply of these steps to another call of its turn, as far as the rules for borrowing allow.
-    pub(super) fn swapping(mut self, steps: &BTreeSet<usize>) -> Chooser {
+    /// Swaps or repeats the replies of the steps that the conditions name, as far as the rules for borrowing allow.
+    pub(super) fn probing(mut self, conditions: &RunConditions) -> Chooser {
         if let Chooser::Steps(chooser) = &mut self {
-            chooser.swap(steps);
+            chooser.swap(&conditions.swapped_steps);
+            chooser.uniform_steps.clone_from(&conditions.uniform_steps);
         }
         self
     }

@@ -142,10 +142,10 @@ impl Conduct {
         self.calls.iter().map(|call| (call.turn + 1, call.step)).max().unwrap_or_default()
     }
 
-    /// Returns true if a step has several replies in one turn, so that they can be swapped.
-    pub(crate) fn has_alternatives(&self, step: usize) -> bool {
+    /// Returns true if a step has several replies in one turn, from `first_turn` on.
+    pub(crate) fn has_alternatives(&self, step: usize, first_turn: u32) -> bool {
         let mut turns: BTreeMap<u32, usize> = BTreeMap::new();
-        for call in self.calls.iter().filter(|call| call.step == step) {
+        for call in self.calls.iter().filter(|call| call.step == step && call.turn >= first_turn) {
             *turns.entry(call.turn).or_default() += 1;
         }
         turns.values().any(|&calls| calls > 1)

@@ -64,12 +64,22 @@ pub struct RunConditions {
     pub seed: u64,
     /// In these steps, each reply goes to another call of its turn.
     pub swapped_steps: BTreeSet<usize>,
+    /// In these steps, all calls of a turn get the same reply.
+    pub uniform_steps: BTreeSet<usize>,
     pub trial: Option<Trial>,
 }
 
 impl RunConditions {
     pub fn as_recorded(size: u32) -> RunConditions {
-        RunConditions { size, limits: None, call_time: 1.0, seed: 0, swapped_steps: BTreeSet::new(), trial: None }
+        RunConditions {
+            size,
+            limits: None,
+            call_time: 1.0,
+            seed: 0,
+            swapped_steps: BTreeSet::new(),
+            uniform_steps: BTreeSet::new(),
+            trial: None,
+        }
     }
 
     pub fn has_fault(&self) -> bool {
@@ -110,7 +120,7 @@ impl Provider {
     pub fn new(file: &ReplyFile, conditions: &RunConditions) -> Provider {
         let stated = file.header.limits.iter().map(|(model, limits)| (model.clone(), Limiter::per_minute(limits)));
         Provider {
-            chooser: Chooser::new(file, conditions.size, conditions.seed).swapping(&conditions.swapped_steps),
+            chooser: Chooser::new(file, conditions.size, conditions.seed).probing(conditions),
             observer: Observer::new(file, conditions.size),
             recorded: file.replies.iter().flat_map(|reply| [reply.place.prompt, reply.exact]).collect(),
             typed: conditions.limits.clone().map(|typed| typed.0),

@@ -19,6 +19,13 @@ pub(super) fn describe(Steering { step, sign, recorded_sizes }: &Steering, size:
             let [before, now] = tokens.map(|tokens| number::tokens(tokens as f64));
             (after_swap(&step, *size, &format!("uses {now} tokens instead of {before}")), SWEEP)
         }
+        Sign::RepeatsStall { size, turns: [before, now] } => {
+            let cause = format!(
+                "the replies steer the program. A larger team would repeat replies, but if the agents of {step} give the \
+                 same ones at the recorded size {size}, a conversation has {now} turns instead of {before}."
+            );
+            (cause, SWEEP)
+        }
         Sign::NoProgress { turns, recorded_turns } => {
             let cause = format!(
                 "the replies may steer the program. A conversation of {step} has {turns} turns, and the longest recorded \

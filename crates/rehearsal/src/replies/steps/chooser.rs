@@ -47,6 +47,8 @@ pub(in crate::replies) struct Chooser {
     open_failures: BTreeMap<u64, u32>,
     /// The steps whose calls avoid their own replies.
     swapped_steps: BTreeSet<usize>,
+    /// The steps in which all calls of a turn get the same reply.
+    pub(in crate::replies) uniform_steps: BTreeSet<usize>,
 }
 
 impl Chooser {
@@ -71,6 +73,7 @@ impl Chooser {
             mixed_steps: BTreeSet::new(),
             open_failures: BTreeMap::new(),
             swapped_steps: BTreeSet::new(),
+            uniform_steps: BTreeSet::new(),
         }
     }
 
@@ -108,8 +111,9 @@ impl Chooser {
             self.own_reply(file, step, request).filter(|own| file.replies[*own].exact == request.exact || fits(own));
         let is_fresh = |&position: &usize| self.is_fresh(file, position, request);
         let is_swapped = self.swapped_steps.contains(&step);
-        let reply = own
-            .filter(|_| !is_swapped)
+        let reply = self
+            .uniform_reply(file, step, request, &fits)
+            .or(if is_swapped { None } else { own })
             .or_else(|| self.replies_about_items(file, step, request).into_iter().find(fits))
             .or_else(|| self.following_replies(file, step, request).into_iter().filter(is_fresh).find(fits))
             .or_else(|| is_swapped.then(|| self.swapped_reply(step, request, own, &fits)).flatten())
@@ -129,6 +133,22 @@ impl Chooser {
             ReplyMatch::Similar
         };
         Ok(Choice { reply, matched, group, is_own: own.is_some(), exact: request.exact })
+    }
+
+    /// Returns the reply that all calls of this turn get, if the step is uniform.
+    fn uniform_reply(
+        &self,
+        file: &ReplyFile,
+        step: usize,
+        request: &Request,
+        fits: &dyn Fn(&usize) -> bool,
+    ) -> Option<usize> {
+        if !self.uniform_steps.contains(&step) {
+            return None;
+        }
+        [Pool::Turn(step, request.turn), Pool::Step(step)].into_iter().find_map(|pool| {
+            self.rotation.replies(pool).filter(|&position| !file.replies[position].failed).filter(fits).min()
+        })
     }
 
     /// Returns an unused reply of the same turn that is not the call's `own`, if there is one.

@@ -45,6 +45,11 @@ pub enum Sign {
         size: u32,
         tokens: [u64; 2],
     },
+    /// If all agents of the step give the same replies at this recorded size, its conversations go on and on.
+    RepeatsStall {
+        size: u32,
+        turns: [u32; 2],
+    },
     NoProgress {
         turns: u32,
         recorded_turns: u32,
@@ -88,6 +93,10 @@ fn examine(job: &Job<'_>, conduct: &Conduct) -> Result<Option<u32>, Halt> {
         && let Some(&largest) = sizes.iter().max()
     {
         found = probes::swap(job, largest, &new_steps)?;
+        // Only a larger team uses a reply twice.
+        if found.is_none() && size > largest {
+            found = probes::repeat(job, largest, &new_steps)?;
+        }
     }
     let Some((step, sign)) = found else { return Ok(closest) };
     let step = job.shared.settings.replies.index.step_name(step);

@@ -1,10 +1,10 @@
-//! The extra runs that confirm the recorded size, and that swap its replies. Each is made once, when it is first needed.
+//! The extra runs that confirm the recorded size, and that swap or repeat its replies. Each is made once, when it is first needed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::sync::{Mutex, PoisonError};
 
-use super::{Sign, compare, recorded};
+use super::{Sign, TURNS_FACTOR, compare, recorded};
 use crate::calls::Axes;
 use crate::clock::Jumps;
 use crate::launch::LaunchError;
@@ -28,8 +28,8 @@ pub(super) enum Halt {
 /// A step, and the sign that it shows.
 type Finding = Option<(usize, Sign)>;
 
-/// The values of the axes in a run with a swap, and the swapped steps.
-type Swap = (Axes, BTreeSet<usize>);
+/// The findings of one test, by the values of the axes and by the tested steps.
+type Findings = Mutex<BTreeMap<(Axes, BTreeSet<usize>), Finding>>;
 
 #[derive(Default)]
 pub(in crate::runner) struct Probes {
@@ -40,7 +40,8 @@ pub(in crate::runner) struct Probes {
     /// True if the recorded command is known to have had those values.
     knows_arguments: bool,
     confirmed_sizes: Mutex<Option<Vec<u32>>>,
-    swaps: Mutex<BTreeMap<Swap, Finding>>,
+    swaps: Findings,
+    repeats: Findings,
 }
 
 impl Probes {
@@ -138,7 +139,7 @@ pub(super) fn recorded_sizes(job: &Job<'_>) -> Result<Vec<u32>, Halt> {
     }
     let arguments = probes.arguments.clone().unwrap_or_default();
     for size in job.shared.settings.replies.index.possible_sizes().into_iter().take(MAX_GUESSES) {
-        if let Some(conduct) = probe(job, plain_run(size, &arguments))?
+        if let Some(conduct) = probe(job, plain_run(size, &arguments))?.finished()
             && conduct.steps_with_new_prompts().is_empty()
             && conduct.calls() == recorded(job, size).calls()
         {
@@ -151,7 +152,49 @@ pub(super) fn recorded_sizes(job: &Job<'_>) -> Result<Vec<u32>, Halt> {
 /// Runs a recorded size with the replies of these steps swapped, and returns the sign that this shows.
 pub(super) fn swap(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Result<Finding, Halt> {
     let recorded = recorded(job, size);
-    let steps: BTreeSet<usize> = steps.iter().copied().filter(|&step| recorded.has_alternatives(step)).collect();
+    let steps: BTreeSet<usize> = steps.iter().copied().filter(|&step| recorded.has_alternatives(step, 0)).collect();
+    test_once(job, &job.shared.probes.swaps, size, &steps, &|plain: &Combination| {
+        let mut run = plain.clone();
+        run.conditions.swapped_steps.clone_from(&steps);
+        let swapped = probe(job, run)?.finished();
+        if compare(size, &steps, &recorded, swapped.as_ref()).is_none() {
+            return Ok(None);
+        }
+
+        // The program may have been edited since the recording.
+        let unswapped = probe(job, plain.clone())?.finished();
+        Ok(unswapped.and_then(|unswapped| compare(size, &steps, &unswapped, swapped.as_ref())))
+    })
+}
+
+/// Runs a recorded size in which all conversations of these steps get the same replies. If the agents then never finish,
+/// each reply does a part of the job, and the repeated replies of a larger team would do nothing.
+pub(super) fn repeat(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Result<Finding, Halt> {
+    let recorded = recorded(job, size);
+    let steps: BTreeSet<usize> = steps.iter().copied().filter(|&step| recorded.has_alternatives(step, 1)).collect();
+    test_once(job, &job.shared.probes.repeats, size, &steps, &|plain: &Combination| {
+        let mut run = plain.clone();
+        run.conditions.uniform_steps.clone_from(&steps);
+        let (turns, step) = probe(job, run)?.conduct.longest_conversation();
+        if f64::from(turns) < TURNS_FACTOR * f64::from(recorded.longest_conversation().0) {
+            return Ok(None);
+        }
+
+        let Some(usual) = probe(job, plain.clone())?.finished() else { return Ok(None) };
+        let (usual_turns, _) = usual.longest_conversation();
+        let is_stuck = f64::from(turns) >= TURNS_FACTOR * f64::from(usual_turns);
+        Ok(is_stuck.then_some((step, Sign::RepeatsStall { size, turns: [usual_turns, turns] })))
+    })
+}
+
+/// Passes the plain run of a recorded size to a test of these steps, unless its finding is known.
+fn test_once(
+    job: &Job<'_>,
+    findings: &Findings,
+    size: u32,
+    steps: &BTreeSet<usize>,
+    test: &dyn Fn(&Combination) -> Result<Finding, Halt>,
+) -> Result<Finding, Halt> {
     if steps.is_empty() || !may_probe(job) || job.shared.settings.replies.index.reveals_prompts() {
         return Ok(None);
     }
@@ -163,26 +206,29 @@ pub(super) fn swap(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Result<
         _ => &job.combination.arguments,
     };
     let key = (arguments.clone(), steps.clone());
-    let mut swaps = probes.swaps.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(finding) = swaps.get(&key) {
+    let mut findings = findings.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(finding) = findings.get(&key) {
         return Ok(finding.clone());
     }
 
-    let mut run = plain_run(size, arguments);
-    run.conditions.swapped_steps.clone_from(&steps);
-    let swapped = probe(job, run)?;
-    let mut finding = compare(size, &steps, &recorded, swapped.as_ref());
-    if finding.is_some() {
-        // The program may have been edited since the recording.
-        let plain = probe(job, plain_run(size, arguments))?;
-        finding = plain.and_then(|plain| compare(size, &steps, &plain, swapped.as_ref()));
-    }
-    swaps.insert(key, finding.clone());
+    let finding = test(&plain_run(size, arguments))?;
+    findings.insert(key, finding.clone());
     Ok(finding)
 }
 
-/// Makes a run that the user does not see. Returns `None` if it has no result.
-fn probe(job: &Job<'_>, mut combination: Combination) -> Result<Option<Conduct>, Halt> {
+/// A run that the user does not see.
+struct Probe {
+    conduct: Conduct,
+    has_result: bool,
+}
+
+impl Probe {
+    fn finished(self) -> Option<Conduct> {
+        self.has_result.then_some(self.conduct)
+    }
+}
+
+fn probe(job: &Job<'_>, mut combination: Combination) -> Result<Probe, Halt> {
     let mut jumps = job.shared.timekeeper.jumps();
     loop {
         if jumps == Jumps::Never {
@@ -194,9 +240,9 @@ fn probe(job: &Job<'_>, mut combination: Combination) -> Result<Option<Conduct>,
             outcome if matches!(outcome, Outcome::Interrupted) || outcome.may_have_reached_provider() => {
                 return Err(Halt::Outcome(outcome));
             }
-            Outcome::Finished(_) => return Ok(Some(attempt.conduct)),
+            Outcome::Finished(_) => return Ok(Probe { conduct: attempt.conduct, has_result: true }),
             _ if jumps == Jumps::UntilContact && attempt.findings.contact.is_some() => jumps = Jumps::Never,
-            _ => return Ok(None),
+            _ => return Ok(Probe { conduct: attempt.conduct, has_result: false }),
         }
     }
 }
