@@ -93,6 +93,17 @@ def test_agents_that_claim_tasks_give_a_larger_team_no_row(rehearser: Rehearser)
     assert sizes_of(result) == [2] and "has 8 turns instead of 3" in message_of(result)
 
 
+def test_program_that_drops_duplicate_replies_gives_a_larger_team_no_row(rehearser: Rehearser) -> None:
+    source = f"""{POOL}
+    def check(idea):
+        ask(prompt="Check " + idea)
+    together(check, sorted(set(together(lambda number: ask(prompt=f"Idea {{number}}"), range(n)))))
+    """
+    result = rehearse(rehearser, source, 3, "2,3,6")
+
+    assert sizes_of(result) == [2, 3] and '"check" makes 1 call instead of 3' in message_of(result)
+
+
 def test_conversation_without_progress_has_no_result(rehearser: Rehearser) -> None:
     source = """
         messages = [dict(role="user", content="Say " + "again " * int(sys.argv[1]))]

@@ -132,6 +132,10 @@ impl Conduct {
         self.calls.iter().filter(|call| call.step == step).count()
     }
 
+    pub(crate) fn steps(&self) -> BTreeSet<usize> {
+        self.calls.iter().map(|call| call.step).collect()
+    }
+
     /// Returns the steps with a prompt that was not recorded.
     pub(crate) fn steps_with_new_prompts(&self) -> BTreeSet<usize> {
         self.calls.iter().filter(|call| !call.is_recorded).map(|call| call.step).collect()

@@ -26,6 +26,14 @@ pub(super) fn describe(Steering { step, sign, recorded_sizes }: &Steering, size:
             );
             (cause, SWEEP)
         }
+        Sign::RepeatsAreSkipped { size, calls: [before, now] } => {
+            let cause = format!(
+                "the replies steer the program. A larger team would repeat replies, but if they repeat at the recorded \
+                 size {size}, {step} makes {} instead of {before}. The program may cache calls, or drop duplicates.",
+                plural(now, "call")
+            );
+            (cause, "")
+        }
         Sign::NoProgress { turns, recorded_turns } => {
             let cause = format!(
                 "the replies may steer the program. A conversation of {step} has {turns} turns, and the longest recorded \

@@ -50,6 +50,11 @@ pub enum Sign {
         size: u32,
         turns: [u32; 2],
     },
+    /// If other steps repeat their replies at this recorded size, the step makes fewer calls, as under a cache.
+    RepeatsAreSkipped {
+        size: u32,
+        calls: [usize; 2],
+    },
     NoProgress {
         turns: u32,
         recorded_turns: u32,
@@ -96,6 +101,9 @@ fn examine(job: &Job<'_>, conduct: &Conduct) -> Result<Option<u32>, Halt> {
         // Only a larger team uses a reply twice.
         if found.is_none() && size > largest {
             found = probes::repeat(job, largest, &new_steps)?;
+        }
+        if found.is_none() && size > largest {
+            found = probes::skip(job, largest, conduct)?;
         }
     }
     let Some((step, sign)) = found else { return Ok(closest) };

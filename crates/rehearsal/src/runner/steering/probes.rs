@@ -42,6 +42,7 @@ pub(in crate::runner) struct Probes {
     confirmed_sizes: Mutex<Option<Vec<u32>>>,
     swaps: Findings,
     repeats: Findings,
+    skips: Findings,
 }
 
 impl Probes {
@@ -185,6 +186,38 @@ pub(super) fn repeat(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Resul
         let is_stuck = f64::from(turns) >= TURNS_FACTOR * f64::from(usual_turns);
         Ok(is_stuck.then_some((step, Sign::RepeatsStall { size, turns: [usual_turns, turns] })))
     })
+}
+
+/// Tests a larger run in which some steps have grown and others have not. The program may have skipped the work that
+/// repeated replies ask for, because it caches calls or drops duplicates. Real replies would differ, and cause that work.
+pub(super) fn skip(job: &Job<'_>, size: u32, larger: &Conduct) -> Result<Finding, Halt> {
+    let recorded = recorded(job, size);
+    let (grown, others): (BTreeSet<usize>, BTreeSet<usize>) = recorded
+        .steps()
+        .into_iter()
+        .filter(|&step| recorded.has_alternatives(step, 0))
+        .partition(|&step| larger.calls_of_step(step) > recorded.calls_of_step(step));
+    if others.is_empty() {
+        return Ok(None);
+    }
+
+    test_once(job, &job.shared.probes.skips, size, &grown, &|plain: &Combination| {
+        let mut run = plain.clone();
+        run.conditions.uniform_steps.clone_from(&grown);
+        let Some(uniform) = probe(job, run)?.finished() else { return Ok(None) };
+        if halved_step(&others, &recorded, &uniform).is_none() {
+            return Ok(None);
+        }
+
+        let Some(usual) = probe(job, plain.clone())?.finished() else { return Ok(None) };
+        Ok(halved_step(&others, &usual, &uniform).map(|(step, calls)| (step, Sign::RepeatsAreSkipped { size, calls })))
+    })
+}
+
+/// Returns one of these steps that has lost half of its calls or more, with its calls in both runs.
+fn halved_step(steps: &BTreeSet<usize>, before: &Conduct, now: &Conduct) -> Option<(usize, [usize; 2])> {
+    let mut counts = steps.iter().map(|&step| (step, [before.calls_of_step(step), now.calls_of_step(step)]));
+    counts.find(|&(_, [from, to])| from > 0 && 2 * to <= from)
 }
 
 /// Passes the plain run of a recorded size to a test of these steps, unless its finding is known.
