@@ -23,8 +23,10 @@ impl Queueing {
 /// Passes the times if only one of two rehearsals is exact, and the computing that it may leave out explains the change.
 pub(super) fn allow_for_computing(comparison: &mut RunComparison, is_exact: [bool; 2]) {
     let Some(time) = comparison.metric(RunMetricKind::Time) else { return };
-    let (exact, other) = match (is_exact, time.values) {
-        ([true, false], [exact, other]) | ([false, true], [other, exact]) => (exact, other),
+    let [before, now] = time.values;
+    let (exact, other) = match is_exact {
+        [true, false] => (before, now),
+        [false, true] => (now, before),
         _ => return,
     };
     if other < exact || is_longer(time, other - left_out_allowance(exact), exact) {
