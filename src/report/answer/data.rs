@@ -197,9 +197,10 @@ pub(crate) fn summary(answer: &SweepAnswer<'_>) -> Value {
     // The summary's conclusion is about simulated teams of agents. It does not apply to a workflow's concurrency, or if
     // measurements have overruled the advice.
     let omits_conclusion = decision.is_overruled() || matches!(decision.policy, Policy::Concurrency { .. });
+    let is_plain = matches!(decision.policy, Policy::Teams) && search.open.is_empty() && search.limited.is_empty();
     let mut json = if omits_conclusion {
         sweep_summary::json_with_words(summary, &answer.headline(), None)
-    } else if matches!(decision.policy, Policy::Teams) && search.open.is_empty() && search.limited.is_empty() {
+    } else if is_plain && !answer.adds_only_work() {
         // An ordinary sweep of teams uses the summary's own words.
         sweep_summary::to_json(summary)
     } else {

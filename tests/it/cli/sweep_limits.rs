@@ -144,6 +144,9 @@ fn debate_leads_with_the_cost_of_each_size() {
     run_outside_ci(&folder, "new debate.yaml --from debate").done();
     let screen = run_outside_ci(&folder, "sweep debate.yaml -r 2").done();
     assert!(screen.starts_with("Each agent adds work: 15.0 s and $0.0090 for 1; 1m 15s and $0.10 for 3;"), "{screen}");
+
+    let json = run_outside_ci(&folder, "sweep debate.yaml -r 2 --format json").json();
+    assert_eq!(json["summary"]["headline"][0], json["headline"][0]);
 }
 
 #[test]

@@ -349,6 +349,12 @@ impl<'a> SweepAnswer<'a> {
         Some(chart)
     }
 
+    /// Returns true if each further agent only adds work, so that the headline gives costs and no advice.
+    pub(in crate::report) fn adds_only_work(&self) -> bool {
+        let [row] = self.view.starred_rows()[..] else { return false };
+        headline::adds_only_work(&self.view, row)
+    }
+
     /// Returns the title of the chart of a single curve, if the simulation alone advises one of its teams.
     fn title_with_advice(&self) -> Option<String> {
         let [row] = self.view.starred_rows()[..] else { return None };
