@@ -15,6 +15,7 @@ use crate::report::render::html::PAGE_START;
 
 pub(super) mod imports;
 pub(super) mod saved_scenario;
+mod seal;
 
 /// A kind of output, which decides what it may replace.
 #[derive(Clone, Copy)]
@@ -81,7 +82,7 @@ pub(super) fn may_replace(path: &Path, output: Output<'_>) -> Result<bool, Failu
         // Every profile states its origin.
         Output::Profile => bytes.split(|byte| *byte == b'\n').any(|line| line.starts_with(b"origin:")),
         Output::Page => bytes.starts_with(PAGE_START.as_bytes()),
-        Output::Saved(checksums) => checksums.contains(&saved_scenario::checksum(&bytes)),
+        Output::Saved(checksums) => checksums.contains(&seal::checksum(&bytes)),
         Output::NewScenario | Output::Import(_) => false,
     };
     Ok(is_own || bytes.trim_ascii().is_empty())

@@ -3,14 +3,10 @@
 
 use std::path::Path;
 
+use super::seal::{SEAL, checksum};
 use super::{Output, claim};
 use crate::cli::input::regular_file;
 use crate::cli::terminal::console::{CommandResult, Console};
-use crate::experiment::sweep::fingerprint::sha256;
-
-const SEAL: &str = "# Saved by brooks, which never replaces your edits. Checksums:";
-/// The hexadecimal digits of a checksum that are stored.
-const CHECKSUM_DIGITS: usize = 8;
 
 /// A scenario with its checksums, and the name and contents of the second file that it refers to.
 pub(in crate::cli) struct SealedScenario<'a> {
@@ -55,14 +51,4 @@ fn stored_checksums(path: &Path) -> Vec<String> {
     let text = String::from_utf8_lossy(&bytes);
     let listed = text.lines().next().and_then(|line| line.strip_prefix(SEAL)).unwrap_or_default();
     listed.split_whitespace().map(str::to_owned).collect()
-}
-
-/// Returns the checksum of a file without its line of checksums. Git may change the line ends, so they do not count.
-pub(super) fn checksum(bytes: &[u8]) -> String {
-    let text = String::from_utf8_lossy(bytes).replace("\r\n", "\n");
-    let body = match text.split_once('\n') {
-        Some((first, rest)) if first.starts_with(SEAL) => rest,
-        _ => &text,
-    };
-    sha256(body.as_bytes())[..CHECKSUM_DIGITS].to_owned()
 }

@@ -330,7 +330,7 @@ fn slow_the_fit_command_rejects_malformed_tables_with_advice() {
     refused("[1, 2, 3]", "", &["not an object"]);
     refused("{\"n\": 1, \"time\": 3", "", &["table.csv"]);
     let folder = TempDir::new().expect("a folder");
-    assert_eq!(in_folder(&folder, "fit nothing.csv").0, 5);
+    assert_eq!(in_folder(&folder, "fit nothing.csv").0, 2);
     assert_eq!(in_folder(&folder, "fit .").0, 2);
 }
 

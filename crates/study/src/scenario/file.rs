@@ -235,7 +235,7 @@ impl ScenarioFile {
     }
 
     /// Returns a copy that reads these bytes under this name.
-    pub(super) fn with_file(&self, name: &str, bytes: Vec<u8>) -> ScenarioFile {
+    pub(crate) fn with_file(&self, name: &str, bytes: Vec<u8>) -> ScenarioFile {
         let reader = self.files.clone();
         let name = name.to_owned();
         let files = Arc::new(move |asked: &str| if asked == name { Ok(bytes.clone()) } else { reader(asked) });

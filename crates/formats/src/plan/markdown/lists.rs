@@ -145,12 +145,6 @@ fn field_name(node: &OutlineNode<'_>) -> Option<String> {
     (node.label.is_none() && name.split(' ').count() <= MAX_FIELD_WORDS).then_some(name)
 }
 
-/// Returns true if the items are numbered consecutively across phases. The numbers of steps restart instead.
-pub(super) fn are_numbered_consecutively(outline: &Outline<'_>, items: &[usize]) -> bool {
-    let number = |node: usize| outline.nodes[node].label.and_then(|label| label.number.parse::<u32>().ok());
-    items.windows(2).all(|pair| number(pair[0]).is_some_and(|first| number(pair[1]) == first.checked_add(1)))
-}
-
 /// Returns the nodes of the same kind that have the same parent. Nodes that are work and asides are not mixed.
 pub(super) fn siblings(outline: &Outline<'_>, node: usize) -> Vec<usize> {
     let node = &outline.nodes[node];

@@ -448,7 +448,13 @@ impl<'a> Outline<'a> {
         // The node before the note can be a detail of the last item, so the outermost item counts.
         let earlier = std::iter::once(index - 1).chain(self.ancestors(index - 1));
         let last_item = earlier.filter(|&item| self.nodes[item].kind == OutlineKind::Numbered).last();
-        last_item.is_some_and(|item| lists::are_numbered_consecutively(self, &[item, index + 1]))
+        last_item.is_some_and(|item| self.are_numbered_consecutively(&[item, index + 1]))
+    }
+
+    /// Returns true if the items are numbered consecutively across phases. The numbers of steps restart instead.
+    fn are_numbered_consecutively(&self, items: &[usize]) -> bool {
+        let number = |node: usize| self.nodes[node].label.and_then(|label| label.number.parse::<u32>().ok());
+        items.windows(2).all(|pair| number(pair[0]).is_some_and(|first| number(pair[1]) == first.checked_add(1)))
     }
 
     /// Returns the ancestors of a node, nearest first, without the root.

@@ -122,7 +122,7 @@ fn is_task_list(outline: &Outline<'_>, phases: &TaskSet, list: &lists::PhaseList
     let assigns_work = outline.cells(list.items[0]).is_some_and(|(header, _)| words::is_assignment_table(header));
     list.role == ListRole::Tasks
         || (assigns_work && parallel::is_wave(phases.first(outline)))
-        || (phases_with_items > 1 && lists::are_numbered_consecutively(outline, &list.items))
+        || (phases_with_items > 1 && outline.are_numbered_consecutively(&list.items))
 }
 
 /// Returns true if the members of `inner` are the tasks within the headings `outer`, and not their steps or details.

@@ -2,10 +2,7 @@
 
 use crate::experiment::advice::{AdviceGoal, COMPLETING, TimeMetric};
 use crate::experiment::causes::Trial;
-use crate::experiment::optimal::{
-    CandidateTeam, Objective, OptimalProgress, OptimalQuestion, OptimalResult, SweepRuns, TeamStanding, is_stream,
-    search,
-};
+use crate::experiment::optimal::{CandidateTeam, Objective, OptimalResult, TeamStanding, is_stream};
 use crate::experiment::work_bounds::{TaskWeight, WorkBounds, planned};
 use crate::record::IncidentKind;
 use crate::scenario::{Leads, Node, ScenarioFile, TEAM_SIZE, least_width};
@@ -177,34 +174,9 @@ impl OptimalResult {
         }
     }
 
-    /// Like `larger_teams`, for an answer. Before a rate limit is blamed for a missed deadline, this searches again
-    /// without the limit.
-    pub fn tested_larger_teams(&self, file: &ScenarioFile) -> Option<LargerTeams> {
-        let larger = self.larger_teams(Some(file))?;
-        let blames_limit = matches!(larger, LargerTeams::RateLimited)
-            && self.advised().is_none()
-            && self.question.deadline.is_some()
-            && self.response_limit().is_none();
-        let is_limit_blameless = blames_limit && self.is_late_without_rate_limits(file) == Some(true);
-        Some(if is_limit_blameless { LargerTeams::LateWithoutRateLimit } else { larger })
-    }
-
-    /// Returns `None` if the scenario has no limits to remove.
-    fn is_late_without_rate_limits(&self, file: &ScenarioFile) -> Option<bool> {
-        // This also ends the recursion through `search`.
-        if file.root().key("rate_limits").is_some_and(|limits| limits.items().is_empty()) {
-            return None;
-        }
-        let unlimited = file.with(&[("rate_limits".to_owned(), "[]".to_owned())]).ok()?;
-        let question = OptimalQuestion { budget: None, ..self.question.clone() };
-        let runs = SweepRuns::Default(question.pilot);
-        let progress = OptimalProgress { ahead: &|_| (), done: &|_| () };
-        Some(search(&unlimited, question, progress, runs).ok()?.result.advised().is_none())
-    }
-
-    /// Like `larger_teams`, for a search that has found out whether the largest team `is_still_gaining`.
+    /// Like `larger_teams`, for a search that advises a team, and knows whether the largest team `is_still_gaining`.
     pub(super) fn larger_than_searched(&self, file: &ScenarioFile, is_still_gaining: bool) -> Option<LargerTeams> {
-        let Some((_, advised)) = self.advised() else { return self.tested_larger_teams(file) };
+        let (_, advised) = self.advised()?;
         if !is_still_gaining {
             return self.larger_teams(Some(file)).filter(|larger| matches!(larger, LargerTeams::RateLimited));
         }

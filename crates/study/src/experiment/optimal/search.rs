@@ -123,11 +123,42 @@ pub fn search(
     let mut result = trials.result;
     result.set_front();
     result.set_steps();
-    let larger_teams = if open.is_some() { None } else { result.larger_than_searched(file, is_cut_off) };
+    let larger_teams = if open.is_some() {
+        None
+    } else if result.advised().is_some() {
+        result.larger_than_searched(file, is_cut_off)
+    } else {
+        result.tested_larger_teams(file)
+    };
     Ok(SearchedSelection { result, larger_teams, team_of_sweep, open })
 }
 
 impl OptimalResult {
+    /// Like `larger_teams`, for an answer. Before a rate limit is blamed for a missed deadline, this searches again
+    /// without the limit.
+    pub fn tested_larger_teams(&self, file: &ScenarioFile) -> Option<LargerTeams> {
+        let larger = self.larger_teams(Some(file))?;
+        let blames_limit = matches!(larger, LargerTeams::RateLimited)
+            && self.advised().is_none()
+            && self.question.deadline.is_some()
+            && self.response_limit().is_none();
+        let is_limit_blameless = blames_limit && self.is_late_without_rate_limits(file) == Some(true);
+        Some(if is_limit_blameless { LargerTeams::LateWithoutRateLimit } else { larger })
+    }
+
+    /// Returns `None` if the scenario has no limits to remove.
+    fn is_late_without_rate_limits(&self, file: &ScenarioFile) -> Option<bool> {
+        // This also ends the recursion through `search`.
+        if file.root().key("rate_limits").is_some_and(|limits| limits.items().is_empty()) {
+            return None;
+        }
+        let unlimited = file.with(&[("rate_limits".to_owned(), "[]".to_owned())]).ok()?;
+        let question = OptimalQuestion { budget: None, ..self.question.clone() };
+        let runs = SweepRuns::Default(question.pilot);
+        let progress = OptimalProgress { ahead: &|_| (), done: &|_| () };
+        Some(search(&unlimited, question, progress, runs).ok()?.result.advised().is_none())
+    }
+
     /// Compares all teams of the `question` and of this search, for an output that lists them. The advised team keeps
     /// the figures that the advice quotes.
     ///

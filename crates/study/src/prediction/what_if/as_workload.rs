@@ -370,11 +370,8 @@ impl SavedScenario {
         };
 
         let name = format!("{stem}.{suffix}");
-        let companion_name = name.clone();
-        let bytes = contents.clone();
-        let with_companion = file.with_more_files(std::sync::Arc::new(move |wanted: &str| {
-            if wanted == companion_name { Ok(bytes.clone()) } else { Err("there is no other file".to_owned()) }
-        }));
+        // An earlier companion of this name must not be read.
+        let with_companion = file.with_file(&name, contents.clone());
         // A setting takes its value as source text, so the name is quoted.
         let quoted_name = yaml::quoted(&name);
         let renamed = with_companion.with(&[(key.to_owned(), quoted_name)])?;

@@ -266,7 +266,24 @@ impl RunComparison {
             RunMetricKind::Ending | RunMetricKind::Completed | RunMetricKind::OutsideCalls => return Vec::new(),
         };
         let has_risen = metric.verdict == Some(CheckVerdict::Worse) && !metric.may_be_lost_work();
-        self.steps.causes(figure, has_risen)
+        let causes = self.steps.causes(figure, has_risen);
+        if has_risen { self.with_added_calls(causes) } else { causes }
+    }
+
+    /// Names the calls of each step that accounts for a clear rise in the calls, because they explain its other losses.
+    fn with_added_calls(&self, mut causes: Vec<StepCause>) -> Vec<StepCause> {
+        let calls = self.metric(RunMetricKind::Calls);
+        if !calls.is_some_and(|calls| calls.verdict == Some(CheckVerdict::Worse) && calls.change > 0.0) {
+            return causes;
+        }
+
+        let is_rise = true;
+        for added in self.steps.causes(StepFigure::Calls, is_rise) {
+            if let Some(cause) = causes.iter_mut().find(|cause| cause.name == added.name) {
+                *cause = added;
+            }
+        }
+        causes
     }
 
     pub fn first_with(&self, verdict: CheckVerdict) -> Option<&RunMetric> {
