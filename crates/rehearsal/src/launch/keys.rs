@@ -1,6 +1,5 @@
 //! The keys of model providers, which a recording masks and a rehearsal replaces.
 
-pub(crate) const DUMMY_KEY: &str = "brooks-rehearsal";
 /// An older file of replies cannot say whether the variables from this position on were set.
 pub(crate) const NEW_IN_FORMAT_3: usize = 30;
 

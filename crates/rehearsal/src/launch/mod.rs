@@ -24,7 +24,7 @@ use std::path::PathBuf;
 pub use self::hook_folder::HookFolder;
 pub(crate) use self::hook_folder::private_folder;
 pub use self::keys::KEY_VARIABLES;
-pub(crate) use self::keys::{DUMMY_KEY, NEW_IN_FORMAT_3};
+pub(crate) use self::keys::NEW_IN_FORMAT_3;
 pub use self::reply_receiver::{Received, ReplyReceiver};
 use crate::calls::UsageReader;
 

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::chains::{Chains, History, Link};
 use super::file::{Header, Reply, Run, VERSION};
 use super::hash::short_digest;
-use super::pace::Pace;
+use super::pace::{Pace, rounded};
 use super::prompt_cache::{Prefixes, PromptCache, RecordedCache};
 use super::request::Request;
 use super::steps::collector::{RecordedRequest, StepCollector};
@@ -222,11 +222,6 @@ fn note_known_prefixes(exchanges: &mut [Exchange]) {
             cache.add(prefixes, *start + reply.first_byte_s);
         }
     }
-}
-
-/// Rounds to a tenth of a millisecond.
-pub(super) fn rounded(seconds: f64) -> f64 {
-    (seconds.max(0.0) * 1e4).round() / 1e4
 }
 
 /// Builds a file from the exchanges of one or more runs.

@@ -339,6 +339,10 @@ impl ReplyFile {
         &self.header.unseen
     }
 
+    pub(crate) fn tool_replies(&self) -> &[ToolReply] {
+        &self.tool_replies
+    }
+
     pub(crate) fn tools(&self) -> &Tools {
         &self.header.tools
     }

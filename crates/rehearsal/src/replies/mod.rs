@@ -71,4 +71,4 @@ pub use self::playback::{Fit, Playback};
 pub use self::provider::{Decision, Provider, RunConditions};
 pub use self::request::Request;
 pub use self::tools::ToolExchange;
-pub(crate) use self::tools::{ToolChooser, ToolRequest, estimated_count};
+pub(crate) use self::tools::{DUMMY_KEY, ToolChooser, ToolRequest, estimated_count};

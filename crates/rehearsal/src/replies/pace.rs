@@ -96,3 +96,8 @@ pub(super) fn event_ends(body: &str) -> Vec<usize> {
     }
     ends
 }
+
+/// Rounds to a tenth of a millisecond.
+pub(super) fn rounded(seconds: f64) -> f64 {
+    (seconds.max(0.0) * 1e4).round() / 1e4
+}

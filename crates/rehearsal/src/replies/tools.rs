@@ -12,14 +12,14 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::dialect::Headers;
-use super::exchange::rounded;
-use super::file::ReplyFile;
 use super::hash::{digest, hex};
 use super::masking;
+use super::pace::rounded;
 use super::size::{BYTES_PER_TOKEN, InputSize};
-use crate::launch::DUMMY_KEY;
 use crate::secrets::Secrets;
 
+/// What a rehearsal puts in the place of a key.
+pub(crate) const DUMMY_KEY: &str = "brooks-rehearsal";
 /// What the hooks call the tool that counts tokens.
 const TOKEN_COUNTER: &str = "count_tokens";
 /// A variable with one of these in its name holds a tool's key, if a request to the tool has its value.
@@ -238,16 +238,19 @@ pub(crate) struct ToolChooser {
 impl ToolChooser {
     /// Returns the reply, and whether it is the request's own. A request that was recorded several times gets those
     /// replies in order, and then the last again. A new request borrows by its hash, so that no race decides.
-    pub(crate) fn choose<'a>(&mut self, file: &'a ReplyFile, request: &ToolRequest) -> Option<(&'a ToolReply, bool)> {
+    pub(crate) fn choose<'a>(
+        &mut self,
+        replies: &'a [ToolReply],
+        request: &ToolRequest,
+    ) -> Option<(&'a ToolReply, bool)> {
         let asked = self.asked.entry(request.exact).or_default();
         *asked += 1;
-        let own = file.tool_replies.iter().filter(|reply| reply.exact == request.exact);
+        let own = replies.iter().filter(|reply| reply.exact == request.exact);
         if let Some(reply) = own.take(*asked).last() {
             return Some((reply, true));
         }
 
-        let mut others: Vec<&ToolReply> =
-            file.tool_replies.iter().filter(|reply| reply.route == request.route).collect();
+        let mut others: Vec<&ToolReply> = replies.iter().filter(|reply| reply.route == request.route).collect();
         if others.iter().any(|reply| reply.status < 400) {
             others.retain(|reply| reply.status < 400);
         }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use super::providers::is_telemetry;
 use super::proxy::Refusals;
 use super::steering::Steering;
 use crate::clock::{Place, Stall};
@@ -12,21 +13,6 @@ use crate::stand_in::Stop;
 
 /// A run is suspect if the recording made more than this many times its calls.
 const MAX_RECORDED_PER_CALL: usize = 10;
-/// Frameworks send usage statistics and traces to these domains in the background, and go on if that fails.
-const TELEMETRY_DOMAINS: [&str; 12] = [
-    "telemetry.crewai.com",
-    "smith.langchain.com",
-    "langfuse.com",
-    "logfire.pydantic.dev",
-    "logfire-us.pydantic.dev",
-    "logfire-eu.pydantic.dev",
-    "os-api.agno.com",
-    "agentops.ai",
-    "posthog.com",
-    "sentry.io",
-    "segment.io",
-    "scarf.sh",
-];
 /// The folders of installed libraries, whose frames say nothing about where the program waits.
 const LIBRARY_FOLDERS: [&str; 2] = ["site-packages", "dist-packages"];
 
@@ -125,11 +111,6 @@ impl Distrust {
         let recorded = file.fewest_calls_up_to(size)?;
         (made * MAX_RECORDED_PER_CALL < recorded).then_some(Distrust::FewCalls { made, recorded })
     }
-}
-
-pub(super) fn is_telemetry(host: &str) -> bool {
-    let mut subdomains = TELEMETRY_DOMAINS.iter().filter_map(|domain| host.strip_suffix(domain));
-    subdomains.any(|subdomain| subdomain.is_empty() || subdomain.ends_with('.'))
 }
 
 /// Returns false for Python's own modules, for installed libraries, and for the hooks.

@@ -4,8 +4,8 @@ use std::process::Command;
 
 use super::proxy::{NetworkPolicy, Proxy};
 use crate::engine::digest::mix_key;
-use crate::launch::{DUMMY_KEY, KEY_VARIABLES, NEW_IN_FORMAT_3};
-use crate::replies::ReplyFile;
+use crate::launch::{KEY_VARIABLES, NEW_IN_FORMAT_3};
+use crate::replies::{DUMMY_KEY, ReplyFile};
 
 /// These always get a dummy. Without them, a client of AWS would look for keys in the user's files.
 const AWS_KEYS: [&str; 2] = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"];

@@ -54,6 +54,21 @@ const KNOWN_HOSTS: [&str; 43] = [
     "openrouter.ai",
     "router.huggingface.co",
 ];
+/// Frameworks send usage statistics and traces to these domains in the background, and go on if that fails.
+const TELEMETRY_DOMAINS: [&str; 12] = [
+    "telemetry.crewai.com",
+    "smith.langchain.com",
+    "langfuse.com",
+    "logfire.pydantic.dev",
+    "logfire-us.pydantic.dev",
+    "logfire-eu.pydantic.dev",
+    "os-api.agno.com",
+    "agentops.ai",
+    "posthog.com",
+    "sentry.io",
+    "segment.io",
+    "scarf.sh",
+];
 const TOKEN_SERVERS: [&str; 7] = [
     "169.254.169.254",
     "accounts.google.com",
@@ -153,9 +168,14 @@ pub fn is_token_server(host: &str) -> bool {
     TOKEN_SERVERS.contains(&host)
 }
 
+pub(super) fn is_telemetry(host: &str) -> bool {
+    let mut subdomains = TELEMETRY_DOMAINS.iter().filter_map(|domain| host.strip_suffix(domain));
+    subdomains.any(|subdomain| subdomain.is_empty() || subdomain.ends_with('.'))
+}
+
 /// Returns true if a host that a recorded program has called may be one of its tools. It may have a port.
 pub fn may_be_tool(host: &str) -> bool {
-    !is_token_server(host) && !super::distrust::is_telemetry(host) && !ProviderHosts::from_environment().contains(host)
+    !is_token_server(host) && !is_telemetry(host) && !ProviderHosts::from_environment().contains(host)
 }
 
 /// Returns the host in lower case, without a final dot or the brackets of an IPv6 address.

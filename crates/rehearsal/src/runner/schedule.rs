@@ -43,7 +43,8 @@ impl Rehearsal {
         combinations: &[Combination],
         report: &mut dyn FnMut(Event<'_>) -> Result<(), E>,
     ) -> Result<(), E> {
-        self.shared.probes.find_recorded_command(&self.shared.settings, combinations);
+        let Settings { replies, words, prepare, .. } = &self.shared.settings;
+        self.shared.probes.find_recorded_command(&replies.index, words, prepare.as_deref(), combinations);
         let shared = &self.shared;
         let is_cancelled = &AtomicBool::new(false);
         let mut queue = Queue::new(combinations, &mut self.company, shared);

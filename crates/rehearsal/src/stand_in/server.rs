@@ -1,55 +1,26 @@
 //! The server that stands in for the provider during one run. `replies` decides what it answers.
 
-use std::fs::File;
-use std::io::{BufReader, ErrorKind, Read, Result as IoResult, Seek, SeekFrom, Write};
+use std::io::{BufReader, ErrorKind, Result as IoResult, Write};
 use std::net::TcpStream;
-use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use serde_json::json;
 
 use super::local_server::{LocalServer, Session};
+use super::open_replies::Replies;
+use super::stop::Stop;
 use super::tools::ToolServer;
 use super::wire::{self, Response};
-use crate::calls::UsageReader;
 use crate::clock::Clock;
 use crate::recorder::{Frame, RehearsedSteps};
 use crate::replies::{
-    CallLog, Conduct, Decision, Delivery, Fit, Injector, Mismatch, Playback, Provider, Refusal, ReplyFile, Request,
-    Run, RunConditions,
+    CallLog, Conduct, Decision, Delivery, Fit, Injector, Playback, Provider, Refusal, Request, Run, RunConditions,
 };
 
 /// Calls that a program starts together arrive within this time, even under the real clock.
 const SETTLING_SECONDS: f64 = 0.05;
 /// The hooks put this in the place of the call path if a request is for a tool.
 const TOOL: &str = "tool";
-
-/// An open file of replies, from which each body is read when it is needed.
-pub struct Replies {
-    pub index: ReplyFile,
-    pub file: Mutex<File>,
-    pub read_usage: UsageReader,
-}
-
-impl Replies {
-    pub(super) fn read(&self, bytes: &Range<u64>) -> IoResult<Vec<u8>> {
-        let mut line = vec![0; (bytes.end - bytes.start) as usize];
-        let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
-        file.seek(SeekFrom::Start(bytes.start))?;
-        file.read_exact(&mut line)?;
-        Ok(line)
-    }
-}
-
-/// A reason to stop the program, which might otherwise retry or wait for ever.
-#[derive(Clone)]
-pub enum Stop {
-    NoReply(Mismatch),
-    NoToolReply { tool: String, method: String, path: String },
-    UnreadableRequest,
-    TooManyCalls { limit: usize },
-    FileChanged,
-}
 
 pub struct StandIn {
     pub server: LocalServer,

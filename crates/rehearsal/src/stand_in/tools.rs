@@ -3,7 +3,8 @@
 use std::fmt::Write as _;
 use std::sync::{Mutex, PoisonError};
 
-use super::server::{Replies, Stop};
+use super::open_replies::Replies;
+use super::stop::Stop;
 use crate::clock::Clock;
 use crate::replies::{RequestOrder, ToolChooser, ToolRequest, estimated_count};
 
@@ -21,7 +22,8 @@ impl ToolServer {
     ) -> Result<Vec<u8>, Stop> {
         let request = ToolRequest::new(replies.index.salt(), [tool, method, target], body, &[]);
         clock.wait_for_turn(RequestOrder::for_tool(request.exact));
-        let chosen = self.0.lock().unwrap_or_else(PoisonError::into_inner).choose(&replies.index, &request);
+        let chosen =
+            self.0.lock().unwrap_or_else(PoisonError::into_inner).choose(replies.index.tool_replies(), &request);
 
         let response = match (chosen, estimated_count(tool, body)) {
             (None | Some((_, false)), Some(count)) => {

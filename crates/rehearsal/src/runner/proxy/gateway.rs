@@ -6,11 +6,13 @@
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Result as IoResult, Write};
 use std::net::{IpAddr, TcpStream};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use http::Uri;
 
+use super::refusals::Refusals;
+use super::relay::{forward, reply};
 use super::route::Server;
-use super::{State, forward, reply};
 use crate::recorder::local_server;
 use crate::replies::ReplyFile;
 use crate::runner::providers::{self, host_of};
@@ -56,11 +58,11 @@ impl Gateway {
     }
 
     /// Handles one request.
-    pub(super) fn serve(&self, state: &State, mut client: &TcpStream) -> IoResult<()> {
+    pub(super) fn serve(&self, refusals: &Mutex<Refusals>, mut client: &TcpStream) -> IoResult<()> {
         let server = format!("{}:{}", self.host, self.port);
         let mut reader = BufReader::new(client);
         if reader.fill_buf()?.first() == Some(&TLS_HANDSHAKE) {
-            state.refusals().models.insert(server);
+            locked(refusals).models.insert(server);
             return Ok(());
         }
         let Some(head) = wire::read_head(&mut reader) else { return Ok(()) };
@@ -71,11 +73,11 @@ impl Gateway {
 
         // A list of models costs nothing.
         if head.header("upgrade").is_some() || (head.method != "GET" && providers::is_for_model(head.path(), &body)) {
-            state.refusals().models.insert(server.clone());
+            locked(refusals).models.insert(server.clone());
             return reply(403, &format!("brooks rehearse refused a connection to {server}.")).send(&mut client);
         }
         let Ok(stream) = TcpStream::connect((self.host.as_str(), self.port)) else {
-            state.refusals().unreachable.insert(local_server(self.port.into()));
+            locked(refusals).unreachable.insert(local_server(self.port.into()));
             return Ok(());
         };
         let address = head.target.parse().unwrap_or_default();
@@ -98,6 +100,10 @@ fn variables() -> BTreeMap<String, String> {
     let environment = std::env::vars_os();
     variables.extend(environment.filter_map(|(name, value)| name.into_string().ok().zip(value.into_string().ok())));
     variables
+}
+
+fn locked(refusals: &Mutex<Refusals>) -> MutexGuard<'_, Refusals> {
+    refusals.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 fn is_local(host: &str) -> bool {

@@ -3,9 +3,10 @@
 //! It refuses every request, or under `--allow-network` only those to a model.
 
 mod gateway;
+mod refusals;
+mod relay;
 mod route;
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufReader, Result as IoResult, Write};
 use std::net::{Shutdown, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,24 +14,16 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use http::Uri;
 
 pub(super) use self::gateway::Gateway;
+pub use self::refusals::Refusals;
+use self::relay::{forward, reply};
 pub use self::route::{Routes, UnsupportedProxy};
 use self::route::{Server, basic_credentials};
 use super::providers::{self, ProviderHosts};
 use crate::stand_in::local_server::{LocalServer, Session};
-use crate::stand_in::wire::{self, Head, Response};
+use crate::stand_in::wire::{self, Head};
 
 /// The user name in the address of the proxy. The password is the secret of its server.
 const USER: &str = "brooks";
-/// These headers describe the connection to this proxy, and are not passed on.
-const OWN_HEADERS: [&str; 7] = [
-    "connection",
-    "content-length",
-    "expect",
-    "keep-alive",
-    "proxy-authorization",
-    "proxy-connection",
-    "transfer-encoding",
-];
 
 /// Which connections a rehearsal allows.
 pub(super) struct NetworkPolicy {
@@ -38,29 +31,6 @@ pub(super) struct NetworkPolicy {
     /// How to reach all other hosts. Without it, they are refused too.
     pub(super) routes: Option<Routes>,
     pub(super) gateways: Vec<Gateway>,
-}
-
-/// The connections that were refused.
-#[derive(Clone, Default)]
-pub struct Refusals {
-    /// The hosts of providers, and those that were asked for a model.
-    pub models: BTreeSet<String>,
-    /// The number of connections to each other host.
-    pub others: BTreeMap<String, usize>,
-    /// The servers that were allowed, but could not be reached.
-    pub unreachable: BTreeSet<String>,
-}
-
-impl Refusals {
-    pub(super) fn add(&mut self, host: &str, connections: usize) {
-        *self.others.entry(host.to_owned()).or_default() += connections;
-    }
-
-    /// Moves the hosts of models out of the others. A later call may have shown that a refused host is one.
-    pub(super) fn separate_models(&mut self, providers: &ProviderHosts) {
-        self.models.extend(self.others.keys().filter(|host| providers.contains(host)).cloned());
-        self.others.retain(|host, _| !self.models.contains(host));
-    }
 }
 
 pub(super) struct Proxy {
@@ -84,7 +54,7 @@ impl Proxy {
         for gateway in &policy.gateways {
             let gateway = gateway.clone();
             let shared = Arc::clone(&state);
-            gateways.push(LocalServer::start(move |stream, _| drop(gateway.serve(&shared, stream)))?);
+            gateways.push(LocalServer::start(move |stream, _| drop(gateway.serve(&shared.refusals, stream)))?);
         }
         Ok(Proxy { server, gateways, state })
     }
@@ -174,26 +144,6 @@ impl State {
     }
 }
 
-/// Passes on a plain request, and its response.
-fn forward(head: &Head, address: &Uri, body: &[u8], mut client: &TcpStream, server: &Server) -> IoResult<()> {
-    let path = address.path_and_query().map_or("/", |path| path.as_str());
-    let target = if server.is_proxy { head.target.as_str() } else { path };
-    let mut request =
-        format!("{} {target} HTTP/1.1\r\nconnection: close\r\n{}", head.method, server.login).into_bytes();
-    for (name, value) in head.headers.iter().filter(|(name, _)| !OWN_HEADERS.contains(&name.as_str())) {
-        request.extend([name.as_bytes(), b": ", value, b"\r\n"].concat());
-    }
-    if !body.is_empty() || head.header("content-length").is_some() {
-        write!(request, "content-length: {}\r\n", body.len())?;
-    }
-    request.extend(b"\r\n");
-
-    let mut stream = &server.stream;
-    stream.write_all(&request)?;
-    stream.write_all(body)?;
-    std::io::copy(&mut stream, &mut client).map(drop)
-}
-
 /// Answers `CONNECT`, and copies the bytes in both directions until the server ends the connection.
 fn tunnel(head: &Head, mut reader: BufReader<&TcpStream>, server: &Server) -> IoResult<()> {
     let mut client = *reader.get_ref();
@@ -215,10 +165,4 @@ fn tunnel(head: &Head, mut reader: BufReader<&TcpStream>, server: &Server) -> Io
         let _ = std::io::copy(&mut stream, &mut client);
         client.shutdown(Shutdown::Both)
     })
-}
-
-fn reply(status: u16, message: &str) -> Response {
-    let headers = [("content-type", "text/plain"), ("connection", "close")];
-    let headers = headers.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
-    Response { status, headers, body: format!("{message}\n") }
 }

@@ -3,67 +3,19 @@
 //! A rehearsal assumes that the program decides which calls to make. If the replies decide, another size gets the
 //! decisions of the recorded team, and its figures can be anything. Such a run gets no row.
 
+mod extra_runs;
 mod probes;
+mod signs;
 
-use std::collections::BTreeSet;
-
-use self::probes::Halt;
+use self::extra_runs::Halt;
 pub(super) use self::probes::Probes;
+pub use self::signs::{Sign, Steering};
+use self::signs::{TURNS_FACTOR, follows_size, recorded};
 use super::attempt::{Attempt, Job};
 use super::distrust::Distrust;
 use super::events::Outcome;
 use crate::launch::LaunchError;
 use crate::replies::Conduct;
-
-/// The calls of two runs differ if one has this share more than the other. Tokens vary more.
-const CALLS_SHARE: f64 = 0.1;
-const TOKENS_SHARE: f64 = 0.25;
-/// A conversation makes no progress if it has this many times the turns that the size explains.
-const TURNS_FACTOR: f64 = 2.0;
-
-#[derive(Clone, Debug)]
-pub struct Steering {
-    /// Format 1 has no steps.
-    pub step: Option<String>,
-    pub sign: Sign,
-    /// Empty if they are not known.
-    pub recorded_sizes: Vec<u32>,
-}
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum Sign {
-    /// The program fails at this recorded size if the step's replies are swapped.
-    SwapFails {
-        size: u32,
-    },
-    /// It makes other calls then. The counts are those before and after the swap.
-    SwapChangesCalls {
-        size: u32,
-        calls: [usize; 2],
-    },
-    SwapChangesTokens {
-        size: u32,
-        tokens: [u64; 2],
-    },
-    /// If all agents of the step give the same replies at this recorded size, its conversations go on and on.
-    RepeatsStall {
-        size: u32,
-        turns: [u32; 2],
-    },
-    /// If other steps repeat their replies at this recorded size, the step makes fewer calls, as under a cache.
-    RepeatsAreSkipped {
-        size: u32,
-        calls: [usize; 2],
-    },
-    NoProgress {
-        turns: u32,
-        recorded_turns: u32,
-    },
-    /// The model is told the size, but the calls that follow do not change with it.
-    ToldSize,
-    /// Only a single agent was recorded.
-    NothingToCompare,
-}
 
 /// Takes the result from a finished run that shows a sign, and otherwise notes which recorded size it rests on.
 pub(super) fn judge(job: &Job<'_>, attempt: &mut Attempt) -> Result<(), LaunchError> {
@@ -87,7 +39,7 @@ fn examine(job: &Job<'_>, conduct: &Conduct) -> Result<Option<u32>, Halt> {
         return Ok(Some(size));
     }
     let new_steps = conduct.steps_with_new_prompts();
-    let sizes = if new_steps.is_empty() { job.shared.probes.stated_sizes() } else { probes::recorded_sizes(job)? };
+    let sizes = if new_steps.is_empty() { job.shared.probes.stated_sizes() } else { extra_runs::recorded_sizes(job)? };
     let closest = sizes.iter().copied().min_by(|&one, &other| factor(one, size).total_cmp(&factor(other, size)));
     if new_steps.is_empty() || closest == Some(size) {
         return Ok(closest);
@@ -97,13 +49,13 @@ fn examine(job: &Job<'_>, conduct: &Conduct) -> Result<Option<u32>, Halt> {
     if found.is_none()
         && let Some(&largest) = sizes.iter().max()
     {
-        found = probes::swap(job, largest, &new_steps)?;
+        found = extra_runs::swap(job, largest, &new_steps)?;
         // Only a larger team uses a reply twice.
         if found.is_none() && size > largest {
-            found = probes::repeat(job, largest, &new_steps)?;
+            found = extra_runs::repeat(job, largest, &new_steps)?;
         }
         if found.is_none() && size > largest {
-            found = probes::skip(job, largest, conduct)?;
+            found = extra_runs::skip(job, largest, conduct)?;
         }
     }
     let Some((step, sign)) = found else { return Ok(closest) };
@@ -118,15 +70,15 @@ fn find_sign(job: &Job<'_>, conduct: &Conduct, sizes: &[u32], closest: Option<u3
         return Some((*conduct.steps_with_new_prompts().first()?, Sign::NothingToCompare));
     }
 
+    let file = &job.shared.settings.replies.index;
     for &recorded_size in sizes {
         if let Some(step) = conduct.step_told_size(size, recorded_size)
-            && !follows_size(conduct.calls(), size, &recorded(job, recorded_size), recorded_size)
+            && !follows_size(conduct.calls(), size, &recorded(file, recorded_size), recorded_size)
         {
             return Some((step, Sign::ToldSize));
         }
     }
 
-    let file = &job.shared.settings.replies.index;
     let recorded_turns =
         (0..file.runs().len()).map(|run| Conduct::recorded(file, run).longest_conversation().0).max()?;
     let (turns, step) = conduct.longest_conversation();
@@ -135,34 +87,6 @@ fn find_sign(job: &Job<'_>, conduct: &Conduct, sizes: &[u32], closest: Option<u3
     let has_other_arguments = job.shared.probes.has_other_arguments(&job.combination.arguments);
     let is_stuck = !has_other_arguments && f64::from(turns) >= TURNS_FACTOR * explained;
     is_stuck.then_some((step, Sign::NoProgress { turns, recorded_turns }))
-}
-
-/// Returns the conduct of the recorded run of a size. A file that states no size has one run.
-fn recorded(job: &Job<'_>, size: u32) -> Conduct {
-    let file = &job.shared.settings.replies.index;
-    Conduct::recorded(file, file.runs().iter().position(|run| run.size == Some(size)).unwrap_or(0))
-}
-
-/// Returns true if a larger team makes clearly more calls than the recorded one, or a smaller team fewer.
-fn follows_size(calls: usize, size: u32, recorded: &Conduct, recorded_size: u32) -> bool {
-    let change = calls as f64 / recorded.calls() as f64 - 1.0;
-    if size > recorded_size { change >= CALLS_SHARE } else { change <= -CALLS_SHARE }
-}
-
-/// Compares the runs of a recorded size without and with the swap of these steps.
-fn compare(size: u32, steps: &BTreeSet<usize>, plain: &Conduct, swapped: Option<&Conduct>) -> Option<(usize, Sign)> {
-    let Some(swapped) = swapped else { return Some((*steps.first()?, Sign::SwapFails { size })) };
-    let calls = [plain.calls(), swapped.calls()];
-    let tokens = [plain.tokens(), swapped.tokens()];
-    let sign = if calls[0].abs_diff(calls[1]) as f64 > CALLS_SHARE * calls[0] as f64 {
-        Sign::SwapChangesCalls { size, calls }
-    } else if tokens[0].abs_diff(tokens[1]) as f64 > TOKENS_SHARE * tokens[0] as f64 {
-        Sign::SwapChangesTokens { size, tokens }
-    } else {
-        return None;
-    };
-    let step = steps.iter().rev().max_by_key(|&&step| plain.calls_of_step(step).abs_diff(swapped.calls_of_step(step)));
-    Some((*step?, sign))
 }
 
 /// Returns how many times the larger size is the smaller one. A smaller team may have longer conversations, if it shares

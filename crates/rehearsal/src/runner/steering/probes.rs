@@ -1,62 +1,52 @@
-//! The extra runs that confirm the recorded size, and that swap or repeat its replies. Each is made once, when it is first needed.
+//! What a rehearsal knows about the recorded command, and what its extra runs have found.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
-use super::{Sign, TURNS_FACTOR, compare, recorded};
+use super::signs::Sign;
 use crate::calls::Axes;
-use crate::clock::Jumps;
-use crate::launch::LaunchError;
 use crate::launch::command::{PLACEHOLDER, has_placeholder, small_numbers};
-use crate::replies::{Conduct, RunConditions, TypedLimits};
-use crate::runner::attempt::{Company, Job};
-use crate::runner::{Combination, Outcome, Settings};
-
-/// At most this many guesses of the recorded size are tried.
-const MAX_GUESSES: usize = 3;
-/// Only counts matter, so in real time the replies come almost at once.
-const CALL_TIME_IN_REAL_TIME: f64 = 0.01;
-
-/// Why the examination of a run has ended early.
-pub(super) enum Halt {
-    /// The run gets this outcome instead of its own.
-    Outcome(Outcome),
-    Error(LaunchError),
-}
+use crate::replies::{ReplyFile, RunConditions, TypedLimits};
+use crate::runner::Combination;
 
 /// A step, and the sign that it shows.
-type Finding = Option<(usize, Sign)>;
+pub(super) type Finding = Option<(usize, Sign)>;
 
 /// The findings of one test, by the values of the axes and by the tested steps.
-type Findings = Mutex<BTreeMap<(Axes, BTreeSet<usize>), Finding>>;
+pub(super) type Findings = Mutex<BTreeMap<(Axes, BTreeSet<usize>), Finding>>;
 
 #[derive(Default)]
 pub(in crate::runner) struct Probes {
     /// The sizes that the file states, or that the numbers in the recorded command show.
     stated_sizes: Vec<u32>,
     /// The values of the axes in the recorded command, or else those of the first run. `None` until there is a run.
-    arguments: Option<Axes>,
+    pub(super) arguments: Option<Axes>,
     /// True if the recorded command is known to have had those values.
-    knows_arguments: bool,
-    confirmed_sizes: Mutex<Option<Vec<u32>>>,
-    swaps: Findings,
-    repeats: Findings,
-    skips: Findings,
+    pub(super) knows_arguments: bool,
+    pub(super) confirmed_sizes: Mutex<Option<Vec<u32>>>,
+    pub(super) swaps: Findings,
+    pub(super) repeats: Findings,
+    pub(super) skips: Findings,
 }
 
 impl Probes {
     /// Looks for the size and the values that give the command the numbers of the recorded one.
-    pub(in crate::runner) fn find_recorded_command(&mut self, settings: &Settings, combinations: &[Combination]) {
+    pub(in crate::runner) fn find_recorded_command(
+        &mut self,
+        file: &ReplyFile,
+        words: &[OsString],
+        prepare: Option<&str>,
+        combinations: &[Combination],
+    ) {
         let Some(first) = combinations.first().filter(|_| self.arguments.is_none()) else { return };
-        let file = &settings.replies.index;
         self.stated_sizes = file.runs().iter().filter_map(|run| run.size).collect();
         self.stated_sizes.sort_unstable();
         self.stated_sizes.dedup();
         self.arguments = Some(first.arguments.clone());
 
         // A command without the placeholder runs at its own size only.
-        let is_sized = has_placeholder(&settings.words);
+        let is_sized = has_placeholder(words);
         let sizes = if is_sized { file.possible_sizes() } else { vec![first.size()] };
         let mut all_arguments: BTreeSet<Axes> = combinations.iter().map(|run| run.arguments.clone()).collect();
         // The recorded value of an axis need not be among the rehearsed ones.
@@ -67,7 +57,7 @@ impl Probes {
 
         let mut matches: Vec<(u32, &Axes)> = Vec::new();
         for arguments in &all_arguments {
-            let fitting = sizes.iter().filter(|&&size| has_recorded_numbers(settings, &plain_run(size, arguments)));
+            let fitting = sizes.iter().filter(|&&size| has_recorded_numbers(file, words, &plain_run(size, arguments)));
             matches.extend(fitting.map(|&size| (size, arguments)));
         }
 
@@ -80,7 +70,7 @@ impl Probes {
         if let Some(&(size, _)) = matches.first()
             && self.stated_sizes.is_empty()
             && file.numbers().contains(&size)
-            && !has_size_in_preparation(settings)
+            && !has_size(prepare)
         {
             self.stated_sizes.push(size);
         }
@@ -96,9 +86,8 @@ impl Probes {
     }
 }
 
-fn has_recorded_numbers(settings: &Settings, run: &Combination) -> bool {
-    let file = &settings.replies.index;
-    let words: Vec<OsString> = settings.words.iter().map(|word| run.fill_word(word)).collect();
+fn has_recorded_numbers(file: &ReplyFile, words: &[OsString], run: &Combination) -> bool {
+    let words: Vec<OsString> = words.iter().map(|word| run.fill_word(word)).collect();
     let mut numbers = small_numbers(&words);
     // A command that was recorded at stated sizes may have had the placeholder itself.
     if numbers != file.numbers()
@@ -110,172 +99,13 @@ fn has_recorded_numbers(settings: &Settings, run: &Combination) -> bool {
     numbers == file.numbers()
 }
 
-fn has_size_in_preparation(settings: &Settings) -> bool {
-    settings.prepare.as_ref().is_some_and(|line| line.contains(PLACEHOLDER))
+/// Returns true if the line of `--prepare` sets the size.
+pub(super) fn has_size(prepare: Option<&str>) -> bool {
+    prepare.is_some_and(|line| line.contains(PLACEHOLDER))
 }
 
 /// Returns a run against the recorded provider, without its rate limits.
-fn plain_run(size: u32, arguments: &Axes) -> Combination {
+pub(super) fn plain_run(size: u32, arguments: &Axes) -> Combination {
     let conditions = RunConditions { limits: Some(TypedLimits::default()), ..RunConditions::as_recorded(size) };
     Combination { conditions, arguments: arguments.clone(), axes: Axes::default(), repeat: 0 }
-}
-
-/// Returns false if the size cannot be set, or if the user wants the program's tools to act only once.
-fn may_probe(job: &Job<'_>) -> bool {
-    let settings = &job.shared.settings;
-    let can_set_size = has_placeholder(&settings.words) || has_size_in_preparation(settings);
-    can_set_size && job.shared.isolates_runs() && settings.jumps != Jumps::Never
-}
-
-/// Returns the stated sizes, or else the one at which the program makes exactly the recorded requests, if any.
-pub(super) fn recorded_sizes(job: &Job<'_>) -> Result<Vec<u32>, Halt> {
-    let probes = &job.shared.probes;
-    if !probes.stated_sizes.is_empty() || !may_probe(job) {
-        return Ok(probes.stated_sizes());
-    }
-
-    let mut confirmed = probes.confirmed_sizes.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(sizes) = &*confirmed {
-        return Ok(sizes.clone());
-    }
-    let arguments = probes.arguments.clone().unwrap_or_default();
-    for size in job.shared.settings.replies.index.possible_sizes().into_iter().take(MAX_GUESSES) {
-        if let Some(conduct) = probe(job, plain_run(size, &arguments))?.finished()
-            && conduct.steps_with_new_prompts().is_empty()
-            && conduct.calls() == recorded(job, size).calls()
-        {
-            return Ok(confirmed.insert(vec![size]).clone());
-        }
-    }
-    Ok(confirmed.insert(Vec::new()).clone())
-}
-
-/// Runs a recorded size with the replies of these steps swapped, and returns the sign that this shows.
-pub(super) fn swap(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Result<Finding, Halt> {
-    let recorded = recorded(job, size);
-    let steps: BTreeSet<usize> = steps.iter().copied().filter(|&step| recorded.has_alternatives(step, 0)).collect();
-    test_once(job, &job.shared.probes.swaps, size, &steps, &|plain: &Combination| {
-        let mut run = plain.clone();
-        run.conditions.swapped_steps.clone_from(&steps);
-        let swapped = probe(job, run)?.finished();
-        if compare(size, &steps, &recorded, swapped.as_ref()).is_none() {
-            return Ok(None);
-        }
-
-        // The program may have been edited since the recording.
-        let unswapped = probe(job, plain.clone())?.finished();
-        Ok(unswapped.and_then(|unswapped| compare(size, &steps, &unswapped, swapped.as_ref())))
-    })
-}
-
-/// Runs a recorded size in which all conversations of these steps get the same replies. If the agents then never finish,
-/// each reply does a part of the job, and the repeated replies of a larger team would do nothing.
-pub(super) fn repeat(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Result<Finding, Halt> {
-    let recorded = recorded(job, size);
-    let steps: BTreeSet<usize> = steps.iter().copied().filter(|&step| recorded.has_alternatives(step, 1)).collect();
-    test_once(job, &job.shared.probes.repeats, size, &steps, &|plain: &Combination| {
-        let mut run = plain.clone();
-        run.conditions.uniform_steps.clone_from(&steps);
-        let (turns, step) = probe(job, run)?.conduct.longest_conversation();
-        if f64::from(turns) < TURNS_FACTOR * f64::from(recorded.longest_conversation().0) {
-            return Ok(None);
-        }
-
-        let Some(usual) = probe(job, plain.clone())?.finished() else { return Ok(None) };
-        let (usual_turns, _) = usual.longest_conversation();
-        let is_stuck = f64::from(turns) >= TURNS_FACTOR * f64::from(usual_turns);
-        Ok(is_stuck.then_some((step, Sign::RepeatsStall { size, turns: [usual_turns, turns] })))
-    })
-}
-
-/// Tests a larger run in which some steps have grown and others have not. The program may have skipped the work that
-/// repeated replies ask for, because it caches calls or drops duplicates. Real replies would differ, and cause that work.
-pub(super) fn skip(job: &Job<'_>, size: u32, larger: &Conduct) -> Result<Finding, Halt> {
-    let recorded = recorded(job, size);
-    let (grown, others): (BTreeSet<usize>, BTreeSet<usize>) = recorded
-        .steps()
-        .into_iter()
-        .filter(|&step| recorded.has_alternatives(step, 0))
-        .partition(|&step| larger.calls_of_step(step) > recorded.calls_of_step(step));
-    if others.is_empty() {
-        return Ok(None);
-    }
-
-    test_once(job, &job.shared.probes.skips, size, &grown, &|plain: &Combination| {
-        let mut run = plain.clone();
-        run.conditions.uniform_steps.clone_from(&grown);
-        let Some(uniform) = probe(job, run)?.finished() else { return Ok(None) };
-        if halved_step(&others, &recorded, &uniform).is_none() {
-            return Ok(None);
-        }
-
-        let Some(usual) = probe(job, plain.clone())?.finished() else { return Ok(None) };
-        Ok(halved_step(&others, &usual, &uniform).map(|(step, calls)| (step, Sign::RepeatsAreSkipped { size, calls })))
-    })
-}
-
-/// Returns one of these steps that has lost half of its calls or more, with its calls in both runs.
-fn halved_step(steps: &BTreeSet<usize>, before: &Conduct, now: &Conduct) -> Option<(usize, [usize; 2])> {
-    let mut counts = steps.iter().map(|&step| (step, [before.calls_of_step(step), now.calls_of_step(step)]));
-    counts.find(|&(_, [from, to])| from > 0 && 2 * to <= from)
-}
-
-/// Passes the plain run of a recorded size to a test of these steps, unless its finding is known.
-fn test_once(
-    job: &Job<'_>,
-    findings: &Findings,
-    size: u32,
-    steps: &BTreeSet<usize>,
-    test: &dyn Fn(&Combination) -> Result<Finding, Halt>,
-) -> Result<Finding, Halt> {
-    if steps.is_empty() || !may_probe(job) || job.shared.settings.replies.index.reveals_prompts() {
-        return Ok(None);
-    }
-
-    // If the recorded values of the axes are unknown, the run's own are the best guess.
-    let probes = &job.shared.probes;
-    let arguments = match &probes.arguments {
-        Some(known) if probes.knows_arguments => known,
-        _ => &job.combination.arguments,
-    };
-    let key = (arguments.clone(), steps.clone());
-    let mut findings = findings.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(finding) = findings.get(&key) {
-        return Ok(finding.clone());
-    }
-
-    let finding = test(&plain_run(size, arguments))?;
-    findings.insert(key, finding.clone());
-    Ok(finding)
-}
-
-/// A run that the user does not see.
-struct Probe {
-    conduct: Conduct,
-    has_result: bool,
-}
-
-impl Probe {
-    fn finished(self) -> Option<Conduct> {
-        self.has_result.then_some(self.conduct)
-    }
-}
-
-fn probe(job: &Job<'_>, mut combination: Combination) -> Result<Probe, Halt> {
-    let mut jumps = job.shared.timekeeper.jumps();
-    loop {
-        if jumps == Jumps::Never {
-            combination.conditions.call_time = CALL_TIME_IN_REAL_TIME;
-        }
-        let quiet_job = Job { combination: &combination, company: Company::Alone, report: &drop, ..*job };
-        let attempt = quiet_job.attempt(jumps).map_err(Halt::Error)?;
-        match attempt.outcome {
-            outcome if matches!(outcome, Outcome::Interrupted) || outcome.may_have_reached_provider() => {
-                return Err(Halt::Outcome(outcome));
-            }
-            Outcome::Finished(_) => return Ok(Probe { conduct: attempt.conduct, has_result: true }),
-            _ if jumps == Jumps::UntilContact && attempt.findings.contact.is_some() => jumps = Jumps::Never,
-            _ => return Ok(Probe { conduct: attempt.conduct, has_result: false }),
-        }
-    }
 }

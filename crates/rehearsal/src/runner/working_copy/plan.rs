@@ -6,7 +6,6 @@ use std::io::{Error, Result as IoResult};
 use std::path::{Path, PathBuf};
 
 use super::git;
-use super::writable;
 
 /// A subfolder is linked if it has about this many bytes or entries, either of which takes around a second to copy.
 /// Efforts are measured in such folders.
@@ -113,7 +112,7 @@ impl CopyPlan {
     /// Returns the virtual environments in the project.
     pub(super) fn environments(&self) -> impl Iterator<Item = &PathBuf> {
         let links = self.steps.iter().filter(|(_, step)| **step == Step::Link);
-        links.map(|(path, _)| path).filter(|path| writable::is_environment(path))
+        links.map(|(path, _)| path).filter(|path| is_environment(path))
     }
 
     pub(super) fn covers(&self, path: &Path) -> bool {
@@ -257,5 +256,10 @@ fn project_around(working_folder: &Path) -> &Path {
 
 /// Returns true for `node_modules`, a virtual environment and an environment of conda.
 fn is_installed_packages(folder: &Path) -> bool {
-    folder.ends_with("node_modules") || writable::is_environment(folder)
+    folder.ends_with("node_modules") || is_environment(folder)
+}
+
+/// Returns true for a virtual environment, and for an environment of conda.
+pub(super) fn is_environment(folder: &Path) -> bool {
+    folder.join("pyvenv.cfg").is_file() || folder.join("conda-meta").is_dir()
 }

@@ -2,17 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use super::plan::CopyPlan;
+use super::plan::{CopyPlan, is_environment};
 
 /// Devices, shared memory, and the settings of a process.
 const SYSTEM_FOLDERS: [&str; 2] = ["/dev", "/proc"];
 /// Windows has no private home folder, and keeps caches in these.
 const WINDOWS_CACHE_VARIABLES: [&str; 2] = ["APPDATA", "LOCALAPPDATA"];
-
-/// Returns true for a virtual environment, and for an environment of conda.
-pub(super) fn is_environment(folder: &Path) -> bool {
-    folder.join("pyvenv.cfg").is_file() || folder.join("conda-meta").is_dir()
-}
 
 /// Returns the real paths that stay writable while `program` runs.
 pub(super) fn real_paths(plan: &CopyPlan, program: &Path) -> Vec<PathBuf> {
