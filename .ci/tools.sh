@@ -4,6 +4,8 @@
 
 export RELEASE=41e1af4cb
 export CARGO_TERM_COLOR=never
+# pip compiles the packages once. Nothing else is cached, because a rehearsal could not write to the cache.
+export PYTHONDONTWRITEBYTECODE=1
 export BROOKS_ROOT="$PWD"
 export BROOKS_BIN="${BROOKS_BIN:-$PWD/target/debug/brooks}"
 tools="${BROOKS_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/brooks-ci}"
@@ -53,7 +55,7 @@ need_conda() {
 install_environment() {
     cmp -s "$2" "$1/requirements.txt" && return
     [ -x "$1/bin/pip" ] || python3 -m venv "$1"
-    "$1/bin/pip" install --quiet --disable-pip-version-check --no-compile -r "$2"
+    "$1/bin/pip" install --quiet --disable-pip-version-check -r "$2"
     cp "$2" "$1/requirements.txt"
 }
 

@@ -119,7 +119,7 @@ def test_hundreds_of_calls_at_once_are_exact(rehearser):
 @pytest.mark.parametrize("language", ["python", "node"])
 def test_tools_that_run_side_by_side_end_in_the_order_of_their_starts(rehearser, language):
     rehearser.record_one_call()
-    rehearser.set_call_times(3600)
+    rehearser.set_call_times(250)
     # The first tool is the slowest.
     if language == "python":
         command = rehearser.python("""

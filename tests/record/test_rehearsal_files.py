@@ -89,9 +89,11 @@ def test_times_and_modes_are_kept_and_pipes_and_temporary_files_are_skipped(rehe
         assert os.stat("tools/script").st_mtime_ns == os.stat("tools").st_mtime_ns == 1_234_567_890_123_456_789
         assert os.stat("tools/script").st_mode & 0o777 == 0o555
         assert not os.path.exists("pipe")
-        assert os.listdir(os.path.basename(os.environ["TMPDIR"])) == []
-        copy = os.path.relpath(os.getcwd(), os.environ["TMPDIR"]).split(os.sep)[0]
-        assert os.stat(os.path.join(os.environ["TMPDIR"], copy)).st_mode & 0o777 == 0o700
+        # The run's own temporary folder is inside the user's.
+        temporary = os.path.dirname(os.environ["TMPDIR"])
+        assert os.listdir(os.path.basename(temporary)) == []
+        copy = os.path.relpath(os.getcwd(), temporary).split(os.sep)[0]
+        assert os.stat(os.path.join(temporary, copy)).st_mode & 0o777 == 0o700
     """)
     assert_rehearses(rehearser, command)
 

@@ -187,9 +187,38 @@ fn noisy_start_up_does_not_reach_the_simulated_points() {
 
 #[test]
 fn pass_of_a_rehearsal_states_what_it_allows() {
-    let text = check(&PLAIN.rehearsal(), &Program { before_s: 0.2, ..PLAIN }.rehearsal(), 0);
+    let mut rows = with(Program { before_s: 0.2, ..PLAIN }.at_stated_size(), "rehearsed", "exact");
+    rows[0]["output_tokens"] = 101.into();
+    let text = check(&PLAIN.rehearsal(), &lines(&rows), 0);
 
     assert!(text.contains("2 % more calls, 2 % higher cost, 15 % more time and 600 ms more"), "{text}");
+}
+
+#[test]
+fn rehearsal_with_the_same_totals_is_identical_unless_its_start_up_fails() {
+    let text = check(&PLAIN.rehearsal(), &Program { before_s: 0.2, ..PLAIN }.rehearsal(), 0);
+    assert!(text.contains("the calls, tokens, cost and span are identical"), "{text}");
+    assert!(!text.contains("may not have run again"), "{text}");
+
+    check(&PLAIN.rehearsal(), &Program { before_s: 60.0, ..PLAIN }.rehearsal(), 1);
+}
+
+#[test]
+fn exact_rehearsal_may_lack_the_computing_of_an_older_baseline() {
+    // Two rounds of a second, and a pause between them.
+    let rehearsal = |pause_s: f64, is_exact: bool| {
+        let mut rows =
+            with(Program { tasks: 8, after_s: 0.1 + pause_s, ..PLAIN }.at_stated_size(), "rehearsed", "exact");
+        for row in &mut rows[4..] {
+            row["start"] = (row["start"].as_f64().unwrap() + pause_s).into();
+        }
+        lines(&with(rows, "exact", is_exact))
+    };
+
+    check(&rehearsal(0.5, false), &rehearsal(0.0, true), 0);
+    check(&rehearsal(0.5, true), &rehearsal(0.0, true), 1);
+    check(&rehearsal(2.0, false), &rehearsal(0.0, true), 1);
+    check(&rehearsal(0.0, false), &rehearsal(0.5, true), 1);
 }
 
 #[test]

@@ -107,11 +107,14 @@ impl<'a> Mover<'a> {
             return Ok(());
         }
 
+        if let Err(obstacle) = &seen {
+            self.count_obstacle(obstacle.clone());
+        }
         let has_started_to_flow = self.flow_if_needed()?;
-        match seen {
-            Ok(_) if has_started_to_flow => {}
-            Ok(rest) => self.advance(&rest)?,
-            Err(obstacle) => self.count_obstacle(obstacle),
+        if let Ok(rest) = seen
+            && !has_started_to_flow
+        {
+            self.advance(&rest)?;
         }
 
         // Looks that find nothing must not take the core from the program.
@@ -149,7 +152,9 @@ impl<'a> Mover<'a> {
     fn count_obstacle(&mut self, obstacle: Obstacle) {
         match &mut self.motion {
             Motion::Flowing(flowing) => flowing.count_obstacle(obstacle, self.last_look.elapsed()),
-            Motion::Standing(_) if obstacle == Obstacle::Computing => {}
+            Motion::Standing(standing) if obstacle == Obstacle::Computing => {
+                standing.count_work(self.survey.has_suspect())
+            }
             Motion::Standing(standing) => standing.count_unknown_wait(obstacle, &self.survey.threads),
         }
     }

@@ -26,7 +26,7 @@ pub(super) struct Standing {
     cpu_seconds: f64,
     /// The estimated real time of all events.
     event_seconds: f64,
-    /// The last look since the last event that found an unknown wait, and the threads' activity until then.
+    /// The last look, if it has found an unknown wait, and the threads' activity until then.
     last_unknown_wait: Option<(Instant, f64)>,
     /// The last change in the program's activity or in the stand-in's wakeups.
     last_change: (Instant, (f64, u64)),
@@ -73,7 +73,15 @@ impl Standing {
         Ok(())
     }
 
-    /// Counts the time since the last look that found such a wait, apart from that in which threads were active.
+    /// Notes a look that has found a thread at work, which includes reading from a slow disk and waiting for a core.
+    pub(super) fn count_work(&mut self, has_seen_thread: bool) {
+        self.last_unknown_wait = None;
+        if has_seen_thread {
+            self.last_change.0 = Instant::now();
+        }
+    }
+
+    /// Counts the time since the last look if that has found such a wait too, apart from the threads' activity.
     pub(super) fn count_unknown_wait(&mut self, obstacle: Obstacle, threads: &Threads<'_>) {
         let active = threads.active_seconds();
         if let Some((then, active_then)) = self.last_unknown_wait.replace((Instant::now(), active)) {

@@ -104,6 +104,11 @@ impl<'a> Survey<'a> {
         Ok(Rest { stand_in, timers })
     }
 
+    /// Returns true if the last look has found a thread that does not sleep.
+    pub(super) fn has_suspect(&self) -> bool {
+        self.suspect.is_some()
+    }
+
     /// Saves the look at all threads while the one that was computing still is.
     fn check_suspect(&mut self) -> Result<(), Obstacle> {
         let Some((process, id)) = self.suspect.take() else { return Ok(()) };
