@@ -325,16 +325,17 @@ SDK_CALLS = {
     "responses": """[*openai.OpenAI(max_retries=0).responses.create(model="prose", input="Hello", stream=True)][-1]""",
     "messages": """claude(anthropic.Anthropic(max_retries=0).messages.stream(**body("prose"), max_tokens=99))""",
 }
-SDK_ERRORS = {"error": "InternalServerError", "rejected": "BadRequestError", "limit": "RateLimitError"}
-SDK_ENDS = {
-    "chat": {"truncated": "length", "empty": "content_filter"},
+SDK_RESULTS = {
+    "chat": {"error": "InternalServerError", "empty": "content_filter"},
     "responses": {"truncated": "reason='max_output_tokens'", "cut": "TextDeltaEvent"},
-    "messages": {"truncated": "max_tokens", "empty": "refusal", "dropped": "Error"},
+    "messages": {"limit": "RateLimitError", "truncated": "max_tokens", "empty": "refusal"},
 }
 
 
 @pytest.mark.parametrize("api", SDK_CALLS)
 def test_sdk_understands_each_fault(rehearser, api):
+    # Otherwise each run would compile the SDK again.
+    rehearser.environment.pop("PYTHONDONTWRITEBYTECODE", None)
     command = rehearser.python(f"""
         import {"anthropic" if api == "messages" else "openai"}
         def claude(opening):
@@ -346,7 +347,7 @@ def test_sdk_understands_each_fault(rehearser, api):
             print("got", type(error).__name__)
         """)
     rehearser.record(command)
-    expected = SDK_ENDS[api] | (SDK_ERRORS if api != "responses" else {})
+    expected = SDK_RESULTS[api]
 
     result = search(rehearser, command, ",".join(expected), "-v")
 

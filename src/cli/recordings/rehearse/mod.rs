@@ -30,7 +30,7 @@ use std::time::Instant;
 use serde_json::json;
 
 use self::clock::ClockChoice;
-use self::faults::FaultArgs;
+use self::faults::{FaultArgs, FaultSearch};
 use self::grid::GridArgs;
 use self::listener::Listener;
 use self::output::Output;
@@ -153,7 +153,17 @@ redirected, and other connections beyond this machine are refused.";
 
 pub(in crate::cli) fn rehearse(console: &Console, args: &RehearseCommand) -> CommandResult {
     if let Some(selection) = args.faults.selection() {
-        return faults::search(console, args, &selection);
+        let replies = load_replies(console, &args.replies)?;
+        let search = FaultSearch {
+            selection,
+            file: &replies.index,
+            grid: &args.grid,
+            words: &args.words,
+            prepare: args.prepare.as_deref(),
+            prices: &args.prices,
+            page: args.page.html.as_deref(),
+        };
+        return search.run(console, &|| args.settings(console, &replies));
     }
     let mut output = Output::claim(&args.output)?;
     let result = rehearse_to(console, args, &mut output);
@@ -165,15 +175,7 @@ pub(in crate::cli) fn rehearse(console: &Console, args: &RehearseCommand) -> Com
 
 fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_>) -> CommandResult {
     let combinations = args.grid.combinations(&args.words, args.prepare.as_deref(), console.seed)?;
-    let replies = Arc::new(open_replies(&args.replies)?);
-    if replies.index.reveals_prompts() {
-        let text = format!(
-            "{} has an older format, from which prompts can be read back, and whose results depend on their wording. \
-             Record it again with --replies, and do not share the old file",
-            shown(&args.replies)
-        );
-        console.tell(Note::new("rehearsal", text));
-    }
+    let replies = load_replies(console, &args.replies)?;
     // Bad limits and prices should not be found only after the runs.
     args.series_options().limits()?;
     let prices = Billing::new(&args.prices)?.table;
@@ -239,6 +241,19 @@ fn print_series(console: &Console, args: &RehearseCommand, missing: &[MissingRun
     let result = series::print(console, &args.output, &args.prices, args.series_options(), files);
     console.status(&format!("The calls are in {}.", shown(&args.output)));
     result
+}
+
+fn load_replies(console: &Console, path: &Path) -> Result<Arc<Replies>, Failure> {
+    let replies = open_replies(path)?;
+    if replies.index.reveals_prompts() {
+        let text = format!(
+            "{} has an older format, from which prompts can be read back, and whose results depend on their wording. \
+             Record it again with --replies, and do not share the old file",
+            shown(path)
+        );
+        console.tell(Note::new("rehearsal", text));
+    }
+    Ok(Arc::new(replies))
 }
 
 fn open_replies(path: &Path) -> Result<Replies, Failure> {

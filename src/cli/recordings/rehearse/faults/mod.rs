@@ -15,52 +15,69 @@ mod rows;
 mod timeline;
 mod wording;
 
-use std::sync::Arc;
+use std::ffi::OsString;
+use std::path::Path;
 
 pub(super) use self::args::FaultArgs;
 use self::host::Terminal;
 use self::report::FaultReport;
-use super::{RehearseCommand, distrust, open_replies};
+use super::distrust;
+use super::grid::GridArgs;
+use crate::cli::args::PriceArgs;
 use crate::cli::input::prices::Billing;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::interrupt;
 use crate::faults::{self, FaultyRun, Findings, Selection};
 use crate::problem::plural;
 use crate::replies::ReplyFile;
-use crate::runner::Rehearsal;
+use crate::runner::{Rehearsal, Settings};
 
-pub(super) fn search(console: &Console, args: &RehearseCommand, selection: &Selection) -> CommandResult {
-    let replies = Arc::new(open_replies(&args.replies)?);
-    let file = &replies.index;
-    args::check_steps(selection, file)?;
+/// The arguments of the command that a search needs.
+pub(super) struct FaultSearch<'a> {
+    pub(super) selection: Selection,
+    pub(super) file: &'a ReplyFile,
+    pub(super) grid: &'a GridArgs,
+    pub(super) words: &'a [OsString],
+    pub(super) prepare: Option<&'a str>,
+    pub(super) prices: &'a PriceArgs,
+    pub(super) page: Option<&'a Path>,
+}
 
-    let mut grid = args.grid.clone();
-    let mut has_size = true;
-    if !grid.has_sizes() {
-        let size = args::recorded_size(file, &args.words)?;
-        has_size = size.is_some();
-        // The size then only decides which recorded run lends its replies.
-        let peak = file.runs().iter().map(|run| run.peak).max().unwrap_or(1);
-        grid = grid.at_size(size.unwrap_or(peak));
-    }
-    let combinations = grid.combinations(&args.words, args.prepare.as_deref(), console.seed)?;
+impl FaultSearch<'_> {
+    /// `settings` announces the runs, so it is called only once the arguments are known to be valid.
+    pub(super) fn run(&self, console: &Console, settings: &dyn Fn() -> Result<Settings, Failure>) -> CommandResult {
+        args::check_steps(&self.selection, self.file)?;
+        let (grid, has_size) = self.sized_grid()?;
+        let combinations = grid.combinations(self.words, self.prepare, console.seed)?;
 
-    let mut terminal = Terminal::new(console, Billing::new(&args.prices)?, combinations.len() > 1);
-    let mut rehearsal = Rehearsal::new(args.settings(console, &replies)?);
-    let findings = interrupt::deferred(|| faults::search(&mut rehearsal, &combinations, selection, &mut terminal));
-    terminal.finish();
-    let findings = findings?;
+        let mut terminal = Terminal::new(console, Billing::new(self.prices)?, combinations.len() > 1);
+        let mut rehearsal = Rehearsal::new(settings()?);
+        let findings =
+            interrupt::deferred(|| faults::search(&mut rehearsal, &combinations, &self.selection, &mut terminal));
+        terminal.finish();
+        let findings = findings?;
 
-    if !findings.clean_runs.is_empty() {
-        for note in wording::notes(&findings, selection, file) {
-            console.tell_later([note]);
+        if !findings.clean_runs.is_empty() {
+            console.tell_later(wording::notes(&findings, &self.selection, self.file));
+            let timelines = if self.page.is_some() { timeline::draw_examples(&findings)? } else { Vec::new() };
+            let report = FaultReport { findings: &findings, has_size, timelines };
+            console.emit_with_footer(&report, console.seed, self.page)?;
+            console.print_waiting_notes();
         }
-        let page = args.page.html.as_deref();
-        let timelines = if page.is_some() { timeline::draw_examples(&findings)? } else { Vec::new() };
-        console.emit_with_footer(&FaultReport { findings: &findings, has_size, timelines }, console.seed, page)?;
-        console.print_waiting_notes();
+        conclude(&findings, self.file)
     }
-    conclude(&findings, file)
+
+    /// Returns the grid with a size, and whether `-n` or the recording states that size.
+    fn sized_grid(&self) -> Result<(GridArgs, bool), Failure> {
+        if self.grid.has_sizes() {
+            return Ok((self.grid.clone(), true));
+        }
+        let texts: Vec<OsString> = self.words.iter().cloned().chain(self.prepare.map(OsString::from)).collect();
+        let size = args::recorded_size(self.file, &texts)?;
+        // An unknown size only decides which recorded run lends its replies.
+        let peak = self.file.runs().iter().map(|run| run.peak).max().unwrap_or(1);
+        Ok((self.grid.at_size(size.unwrap_or(peak)), size.is_some()))
+    }
 }
 
 /// A search that has tested nothing does not pass.
