@@ -79,7 +79,7 @@ impl Caveats {
         Caveats { spread_question, ..self }
     }
 
-    /// Returns the second line of the headline, if a default changes the advised team or hides much of its time. Only
+    /// Returns the premise of the headline, if a default changes the advised team or hides much of its time. Only
     /// the first call simulates. Another line is about the `covered_keys`.
     pub(super) fn study_premise(&self, covered_keys: &[String]) -> Option<Premise> {
         if self.compared.is_some() {

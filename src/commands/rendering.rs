@@ -34,7 +34,7 @@ pub(crate) struct Rendering<'a> {
     pub(super) refusal: Option<&'a Note>,
     /// The defaults that matter; `None` if they were not tested.
     pub(super) assumptions: Option<&'a [Assumption]>,
-    /// The second line of the headline, if a default deserves it.
+    /// The line of the headline on a default, if one deserves it.
     pub(super) premise: Option<Premise>,
 }
 
@@ -50,7 +50,7 @@ impl<'a> Rendering<'a> {
     }
 
     fn complete_headline(&self, lines_of: fn(&dyn Advice) -> Vec<String>) -> Vec<String> {
-        self.with_premise(self.measured_headline().around(lines_of(self.advice)))
+        self.measured_headline().around(self.with_premise(lines_of(self.advice)))
     }
 
     fn frame(&self) -> Frame {
@@ -62,10 +62,10 @@ impl<'a> Rendering<'a> {
         }
     }
 
-    /// Puts the line on a default, if there is one, after the first line of a headline.
+    /// Puts the line on a default, if there is one, after the advice and its reason.
     pub(super) fn with_premise(&self, mut headline: Vec<String>) -> Vec<String> {
         if let Some(premise) = &self.premise {
-            headline.insert(headline.len().min(1), premise.text.clone());
+            headline.insert(headline.len().min(self.advice.premise_position()), premise.text.clone());
         }
         headline
     }
@@ -73,7 +73,7 @@ impl<'a> Rendering<'a> {
     /// Like `with_premise`, for a document that opens with the headline.
     fn add_premise(&self, document: &mut Document) {
         if let Some(premise) = &self.premise {
-            document.insert_second(&premise.text);
+            document.insert_into_answer(self.advice.premise_position(), &premise.text);
         }
     }
 
@@ -172,7 +172,7 @@ impl<'a> Rendering<'a> {
     /// Returns the headline, the main chart, the main table and the notes, for a front end with its own layout.
     pub(crate) fn outline(&self, is_narrow: bool) -> AnswerPage {
         let mut outline = self.advice.outline(is_narrow);
-        outline.verdict = self.with_premise(self.measured_headline().around(outline.verdict));
+        outline.verdict = self.measured_headline().around(self.with_premise(outline.verdict));
         // `method` holds the lines that explain how the figures were obtained.
         if let Some((sweep, measured)) = self.comparison_to_add() {
             outline.method.extend(errors::beside_finding(sweep, measured));

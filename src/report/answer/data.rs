@@ -25,7 +25,7 @@ pub(crate) struct Frame {
     pub(crate) headline: Vec<String>,
     /// The same lines in the order of the screen.
     pub(crate) shown_headline: Vec<String>,
-    /// The line on a default, which is the second of both.
+    /// The line on a default, which both contain.
     pub(crate) premise: Option<String>,
     pub(crate) stream_warning: Option<Note>,
 }

@@ -92,6 +92,11 @@ pub(crate) trait Advice: Send + Sync {
         self.headline()
     }
 
+    /// Returns the index in the headline at which a premise belongs, which is after the advice and its reason.
+    fn premise_position(&self) -> usize {
+        1
+    }
+
     /// Returns the reasons to distrust the figures. The text for people already shows them below the advice. `Answer`
     /// adds them to the formats for programs.
     fn doubts(&self) -> Vec<Note>;

@@ -71,6 +71,10 @@ impl Advice for TeamsAdvice {
         self.answer().headline()
     }
 
+    fn premise_position(&self) -> usize {
+        self.answer().premise_position()
+    }
+
     fn sweep(&self) -> Option<SweepAnswer<'_>> {
         Some(self.answer())
     }

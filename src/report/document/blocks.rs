@@ -200,9 +200,14 @@ impl Document {
         self
     }
 
-    /// Puts a paragraph after the first line of the opening text.
-    pub(crate) fn insert_second(&mut self, text: &str) -> &mut Document {
-        let rest = self.blocks.split_off(self.opening_length().min(1));
+    /// Puts a paragraph at an index of the answer in the opening text. Lines that were put before the answer do not
+    /// count.
+    pub(crate) fn insert_into_answer(&mut self, index: usize, text: &str) -> &mut Document {
+        let opening = &self.blocks[..self.opening_length()];
+        let start = opening.iter().rposition(|block| matches!(block, Block::Text { tone: Tone::Strong, .. }));
+        let position = opening.len().min(start.unwrap_or(0) + index);
+
+        let rest = self.blocks.split_off(position);
         self.paragraphs([text]);
         self.blocks.extend(rest);
         self

@@ -10,6 +10,7 @@ use crate::report::listed;
 use crate::report::render::number;
 use crate::report::selection::optimal_table::{cost, short_organisation};
 use crate::report::wording::advice::ReasonWords;
+use crate::report::wording::headline::{Headline, Role};
 use crate::report::wording::trade_off::amounts;
 use crate::report::wording::{advice, outcome, team_names};
 
@@ -48,13 +49,20 @@ pub(in crate::report) struct OptimalWords<'a> {
 
 impl OptimalWords<'_> {
     pub(in crate::report) fn answer(self) -> Vec<String> {
-        let mut lines =
-            self.advice().unwrap_or_else(|| [self.why_no_team()].into_iter().chain(self.closest_team()).collect());
+        let mut lines = match self.advice() {
+            Some(headline) => headline.into_lines(),
+            None => [self.why_no_team()].into_iter().chain(self.closest_team()).collect(),
+        };
         if self.result.best.is_none() && self.result.closest_team().is_none() && self.asked_by != AskedBy::Sweep {
             lines.push("To see why the runs fail, use brooks sweep with the same job.".to_owned());
         }
         lines.extend(self.other_sizes());
         lines
+    }
+
+    /// Returns the index in `answer` at which a premise belongs.
+    pub(in crate::report) fn premise_position(self) -> usize {
+        self.advice().map_or(1, |headline| headline.premise_position())
     }
 
     /// Returns what there is to say about sizes that were not tried, or that a sweep advises.
@@ -136,7 +144,7 @@ impl OptimalWords<'_> {
     }
 
     /// Returns the advice, the range of its times and the reason for it; `None` if no team is advised.
-    fn advice(self) -> Option<Vec<String>> {
+    fn advice(self) -> Option<Headline> {
         let result = self.result;
         let (_, team) = result.advised()?;
         let figures = result.outcome(team)?;
@@ -164,14 +172,17 @@ impl OptimalWords<'_> {
             lines = vec![lines.join(" ")];
         }
 
-        lines.push(self.reason());
+        let mut headline = Headline::default();
+        headline.add(Role::Advice, lines);
+        headline.add(Role::Reason, [self.reason()]);
         let outcomes: Vec<_> = result.teams.iter().filter_map(|team| result.outcome(team)).collect();
-        lines.extend(outcome::correction_note(outcomes.iter()));
+        headline.add(Role::Warning, outcome::correction_note(outcomes.iter()));
 
         if !result.is_settled() {
-            lines.push("The limit on runs was reached before the best team was certain (raise --max-reps).".to_owned());
+            let warning = "The limit on runs was reached before the best team was certain (raise --max-reps).";
+            headline.add(Role::Warning, [warning.to_owned()]);
         }
-        Some(lines)
+        Some(headline)
     }
 
     fn figures(self, team: &TeamOutcome) -> String {

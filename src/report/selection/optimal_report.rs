@@ -337,8 +337,9 @@ impl Advice for OptimalReport {
         json["chosen"] = optimal_table::chosen_json(all, advised, self.result.is_settled(), is_open);
 
         let mut verdict = self.verdict(true);
-        let second = verdict.len().min(1);
-        verdict.splice(second..second, frame.premise.clone());
+        if let Some(premise) = &frame.premise {
+            verdict.insert(self.premise_position().min(verdict.len()), premise.clone());
+        }
         let report = TableReport { subject, verdict, json, ..TableReport::default() };
         with_header(Some(self.seed), &self.command, report.json())
     }
@@ -358,6 +359,11 @@ impl Advice for OptimalReport {
 
     fn headline(&self) -> Vec<String> {
         self.verdict(false)
+    }
+
+    fn premise_position(&self) -> usize {
+        // A trade-off has no reason, and its premise follows its figures.
+        if self.terms.is_workflow || self.open().is_some() { 1 } else { self.words().premise_position() }
     }
 
     fn stream_warning(&self) -> Option<Note> {

@@ -11,6 +11,7 @@ pub(in crate::report) mod early_stop;
 pub(crate) mod ending;
 pub(crate) mod explanations;
 pub(crate) mod findings;
+pub(in crate::report) mod headline;
 pub mod incidents;
 pub(crate) mod job;
 pub(crate) mod ledger;

@@ -1,4 +1,4 @@
-//! The second line of an answer: the default on which the advised team or its time rests most.
+//! The premise of an answer: the default on which the advised team or its time rests most.
 
 use crate::experiment::assumptions::{Assumption, DeadlineWithSpread, OtherSize, OtherTeam, SpreadEffect};
 use crate::problem::{one_line, plural};

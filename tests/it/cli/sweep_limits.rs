@@ -103,14 +103,14 @@ fn deadline_says_which_team_suffices_if_stated_times_are_exact() {
     let folder = project(&[("job.yaml", &format!("workload: {{ tasks: [{}] }}\n", listed.join(", ")))]);
 
     let screen = run_outside_ci(&folder, "sweep job.yaml --deadline 6h").done();
-    assert!(screen.lines().nth(1).unwrap().contains("use 2 agents (--spread 0)"), "{screen}");
+    assert!(screen.contains("If they are exact, use 2 agents (--spread 0)"), "{screen}");
     assert!(run_outside_ci(&folder, "sweep job.yaml --deadline 6h --spread 0").done().starts_with("Use 2 agents"));
 }
 
 #[test]
 fn size_that_a_spread_would_need_is_a_row() {
     let answer = json("sweep --tasks 60 --latency 10s --deadline 2m");
-    let line = answer["headline"][1].as_str().unwrap();
+    let line = answer["headline"][2].as_str().unwrap();
     let named = line.split(" agents").next().unwrap().rsplit(' ').next().unwrap().parse::<u64>().expect(line);
     assert!(named > 5 && answer["rows"].as_array().unwrap().iter().any(|row| row["agents"] == named), "{line}");
 }

@@ -1,4 +1,4 @@
-//! The second line of an answer that rests on constant task times.
+//! The premise of an answer that rests on constant task times.
 
 use brooks::EqualTasks;
 
@@ -7,11 +7,10 @@ use crate::support::text::flat;
 
 const ONE_ROUND: &str = "--tasks 8 --latency 10s";
 
-/// Returns the line on constant times, if it is the second line of a command's answer.
-fn second_line(command: &str) -> Option<String> {
+/// Returns the line of a command's answer on constant times.
+fn premise(command: &str) -> Option<String> {
     let text = done(&format!("{command} --format markdown"));
-    let line = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).nth(1)?;
-    line.starts_with("That assumes exactly").then(|| line.to_owned())
+    text.lines().find(|line| line.starts_with("That assumes exactly")).map(str::to_owned)
 }
 
 /// Returns the time in the first line of a sweep, such as `17.5 s`.
@@ -22,11 +21,11 @@ fn headline_time(flags: &str) -> String {
 }
 
 #[test]
-fn second_line_gives_the_time_that_the_flag_gives() {
+fn premise_gives_the_time_that_the_flag_gives() {
     let with_spread = headline_time(&format!("{ONE_ROUND} --spread 50% -n 8"));
 
     for command in ["sweep", "optimal"] {
-        let line = second_line(&format!("{command} {ONE_ROUND}")).expect("the slowest of 8 tasks decides");
+        let line = premise(&format!("{command} {ONE_ROUND}")).expect("the slowest of 8 tasks decides");
         assert!(line.contains("10 s a task") && line.contains(&format!("about {with_spread} (")), "{line}");
     }
 }
@@ -37,7 +36,7 @@ fn open_job_gives_the_time_of_the_largest_team_in_its_trade_off() {
     let with_spread = headline_time(&format!("{job} --spread 50% -n 70"));
 
     for command in ["sweep", "optimal"] {
-        let line = second_line(&format!("{command} {job}")).expect("the slowest of 70 tasks decides");
+        let line = premise(&format!("{command} {job}")).expect("the slowest of 70 tasks decides");
         assert!(line.contains(&format!("70 take about {with_spread} (")), "{line}");
     }
 }
@@ -50,15 +49,15 @@ fn assumption_leaves_the_table_of_the_screen_but_stays_in_json() {
 
     let answer = brooks(&format!("sweep {ONE_ROUND} --format json")).run().json();
     assert_eq!(answer["assumed"][0]["key"], "team.profile.latency.cv");
-    assert!(screen.contains(answer["answer"]["headline"][1].as_str().expect("a second line")), "{screen}");
+    assert!(screen.contains(answer["answer"]["headline"][2].as_str().expect("a premise")), "{screen}");
 }
 
 #[test]
-fn library_and_page_have_the_second_line_until_a_spread_is_stated() {
+fn library_and_page_have_the_premise_until_a_spread_is_stated() {
     let tasks = EqualTasks::new(8).latency("10s");
     let job = tasks.job().expect("a valid job");
     let answer = job.sweep().expect("a valid sweep");
-    assert!(answer.headline()[1].contains("--spread 50%"));
+    assert!(answer.headline()[2].contains("--spread 50%"));
     assert!(answer.to_html().contains("That assumes exactly 10 s a task."));
 
     for share in [0.0, 0.5] {
@@ -71,13 +70,13 @@ fn library_and_page_have_the_second_line_until_a_spread_is_stated() {
 fn stated_sizes_keep_the_assumption_in_the_table() {
     let command = format!("sweep {ONE_ROUND} -n 1,8");
 
-    assert_eq!(second_line(&command), None);
+    assert_eq!(premise(&command), None);
     assert!(flat(&done(&command)).contains("task times never vary --set latency.cv=0.5"));
 }
 
 #[test]
-fn job_whose_time_hardly_depends_on_the_spread_gets_no_second_line() {
-    assert_eq!(second_line("sweep --tasks 40 --serial 90% --latency 10s"), None);
+fn job_whose_time_hardly_depends_on_the_spread_gets_no_premise() {
+    assert_eq!(premise("sweep --tasks 40 --serial 90% --latency 10s"), None);
 }
 
 #[test]
@@ -88,7 +87,7 @@ fn missed_deadline_names_the_team_that_optimal_advises_with_the_spread() {
         let (team, _) = safe.trim_start_matches("Use ").split_once(':').expect("an advised team");
 
         for command in ["sweep", "optimal"] {
-            let line = second_line(&format!("{command} {job}")).expect("the advised team has no margin");
+            let line = premise(&format!("{command} {job}")).expect("the advised team has no margin");
             assert!(line.contains(&format!("it needs {team} (")), "{line} against {safe}");
         }
     }
@@ -96,12 +95,25 @@ fn missed_deadline_names_the_team_that_optimal_advises_with_the_spread() {
 
 #[test]
 fn deadline_that_no_team_meets_with_the_spread_names_no_team() {
-    let line = second_line(&format!("optimal {ONE_ROUND} --deadline 12s")).expect("one slow task misses the deadline");
+    let line = premise(&format!("optimal {ONE_ROUND} --deadline 12s")).expect("one slow task misses the deadline");
 
     assert!(line.contains("neither it nor a larger team"), "{line}");
 }
 
 #[test]
-fn deadline_with_a_margin_gets_no_second_line() {
-    assert_eq!(second_line("optimal --tasks 120 --latency 10s --deadline 6m20s"), None);
+fn deadline_with_a_margin_gets_no_premise() {
+    assert_eq!(premise("optimal --tasks 120 --latency 10s --deadline 6m20s"), None);
+}
+
+#[test]
+fn premise_follows_the_advice_and_its_reason_in_every_format() {
+    for command in ["sweep", "optimal"] {
+        let command = format!("{command} {ONE_ROUND}");
+        let answer = brooks(&format!("{command} --format json")).run().json();
+        let lines: Vec<String> = serde_json::from_value(answer["headline"].clone()).expect("a list of lines");
+        assert!(lines[0].starts_with("Use ") && lines[2].starts_with("That assumes"), "{lines:?}");
+
+        let screen = flat(&done(&command));
+        assert!(screen.starts_with(&flat(&lines.join(" "))), "{screen}");
+    }
 }

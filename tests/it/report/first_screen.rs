@@ -88,11 +88,11 @@ fn refusals_name_the_largest_team_that_has_none() {
 }
 
 #[test]
-fn second_line_names_the_team_that_another_default_would_choose() {
+fn premise_names_the_team_that_another_default_would_choose() {
     let job = "sweep --tasks 24 --latency 10s --spread 0 --conflict-probability 0.1 -n 1,4,24 -r 20";
     let sweep = document(job);
 
-    let line = sweep["headline"][1].as_str().expect("a second line");
+    let line = sweep["headline"][2].as_str().expect("a line after the reason");
     assert!(
         line.starts_with("That assumes that agents notice every conflict. Otherwise, use 1 agent: about 4m 00s"),
         "{line}"
@@ -102,18 +102,18 @@ fn second_line_names_the_team_that_another_default_would_choose() {
     assert_eq!(detection["other_team"], json!({ "row": 0, "agents": 1, "time_s": 240.0 }));
 
     assert!(screen(&format!("{job} --set detection=0")).starts_with("Use 1 agent"));
-    assert_eq!(screen(job).matches("detection=0").count(), 1, "the table does not repeat the second line");
+    assert_eq!(screen(job).matches("detection=0").count(), 1, "the table does not repeat the premise");
 }
 
 #[test]
-fn second_line_does_not_offer_unnoticed_errors_as_a_remedy() {
+fn premise_does_not_offer_unnoticed_errors_as_a_remedy() {
     let text = screen("sweep --tasks 50 --serial 10% --latency 20s --spread 0 --error-rate 0.1 -n 1,24,45");
 
     assert!(text.starts_with("Use 24 agents") && text.contains("use about 45 agents and expect 1"), "{text}");
 }
 
 #[test]
-fn second_line_does_not_blame_a_default_for_errors_that_the_advised_team_has_too() {
+fn premise_does_not_blame_a_default_for_errors_that_the_advised_team_has_too() {
     let agents = "--latency 30s --error-rate 0.1 --conflict-probability 0.05 --set detection=0.8";
     let tokens = "--model claude-sonnet-5 --input-tokens 6000 --output-tokens 800";
     let text = screen(&format!("sweep --tasks 60 --serial 10% {agents} {tokens}"));
@@ -122,7 +122,7 @@ fn second_line_does_not_blame_a_default_for_errors_that_the_advised_team_has_too
 }
 
 #[test]
-fn default_that_keeps_the_team_gets_no_second_line() {
+fn default_that_keeps_the_team_gets_no_premise() {
     let text = screen("sweep --tasks 40 --latency 10s --spread 0 --error-rate 0.2 -n 1,2,4 -r 20");
 
     assert!(!text.contains("That assumes") && text.contains("agents notice every error"), "{text}");

@@ -13,6 +13,7 @@ use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_answer::{beyond_log, effect, provider, searched, size_reasons, spending, stream};
 use crate::report::wording::advice::{baseline_name, nothing_completed};
+use crate::report::wording::headline::{Headline, Role};
 use crate::report::{listed, wording::conditions, wording::job, wording::outcome, wording::streams};
 use crate::scenario::ScenarioFile;
 use crate::spec::Spec;
@@ -25,39 +26,37 @@ const SUGGESTED_RUNS: usize = 100;
 const SUGGESTED_MANY_RUNS: usize = 1_000;
 
 /// Returns the headline: the advice or the reason why there is none, followed by warnings.
-pub(super) fn lines(view: &SweepView<'_>) -> Vec<String> {
-    let mut lines = Vec::from_iter(stream::overload_alarm(view));
-    lines.extend(advice_lines(view));
-    if let Some(caveat) = searched::skipped_search(view)
-        && let Some(reason) = lines.last_mut()
-    {
-        *reason = format!("{reason} {caveat}");
+pub(super) fn build(view: &SweepView<'_>) -> Headline {
+    let mut headline = advice(view);
+    if let Some(caveat) = searched::skipped_search(view) {
+        headline.append_sentence(caveat);
     }
+    headline.add(Role::Alarm, stream::overload_alarm(view));
+
     // The paced client is the remedy for refusals, so it follows the line that counts them.
     let mut limit_line = provider::limit_line(view);
-    if !provider::reports_refusals(view)
-        && let Some(line) = limit_line.take()
-    {
+    if !provider::reports_refusals(view) {
         // The advice on several conditions stays together.
-        let place = if view.advice.groups.len() > 1 { lines.len() } else { lines.len().min(1) };
-        lines.insert(place, line);
+        let role = if view.advice.groups.len() > 1 { Role::Warning } else { Role::Limit };
+        headline.add(role, limit_line.take());
     }
     // The lines on a team beyond its log take the place of the demand.
     if view.findings.decision.only.is_none_or(|row| beyond_log::lines(view, row).is_empty()) {
-        lines.extend(provider::demand_line(view));
+        headline.add(Role::Warning, provider::demand_line(view));
     }
-    lines.extend(limit_line);
-    lines.extend(provider::retries_line(view));
-    lines.extend(unsettled_warning(view));
-    lines.extend(outcome::correction_note(view.advice.outcomes.iter().flatten()));
-    lines
+
+    headline.add(Role::Warning, limit_line);
+    headline.add(Role::Warning, provider::retries_line(view));
+    headline.add(Role::Warning, unsettled_warning(view));
+    headline.add(Role::Warning, outcome::correction_note(view.advice.outcomes.iter().flatten()));
+    headline
 }
 
 /// Amends the `lines` of a summary, which knows only the usual rule and the rows of its table.
 pub(super) fn of_overview(view: &SweepView<'_>, mut lines: Vec<String>) -> Vec<String> {
     let Some(advice) = lines.first_mut() else { return lines };
     if let Some(searched) = searched_conditions(view) {
-        *advice = searched.join(" ");
+        *advice = searched.into_lines().join(" ");
     } else if let Some(caveat) = searched::skipped_search(view) {
         *advice = format!("{advice} {caveat}");
     }
@@ -65,7 +64,7 @@ pub(super) fn of_overview(view: &SweepView<'_>, mut lines: Vec<String>) -> Vec<S
 }
 
 /// Returns the advice on several conditions if some are open, or if a deadline or a budget decides.
-fn searched_conditions(view: &SweepView<'_>) -> Option<Vec<String>> {
+fn searched_conditions(view: &SweepView<'_>) -> Option<Headline> {
     let open = searched::open_contests(view);
     let limited = searched::limited_contests(view);
     if open.is_empty() && limited.is_empty() {
@@ -111,18 +110,18 @@ fn searched_conditions(view: &SweepView<'_>) -> Option<Vec<String>> {
         lines.push(format!("More agents keep helping {}.", searched::conditions_of(view, &rows)));
     }
     lines.extend(open.first().map(|contest| searched::trade_off_words(view, contest).how_to_settle()));
-    Some(lines)
+    Some(Headline::new(lines))
 }
 
 /// Returns the advice in the form that suits the sweep, or the reason why there is none.
-fn advice_lines(view: &SweepView<'_>) -> Vec<String> {
+fn advice(view: &SweepView<'_>) -> Headline {
     let groups = &view.advice.groups;
     if groups.is_empty() {
-        return vec!["The sweep has no finished point.".to_owned()];
+        return Headline::new(vec!["The sweep has no finished point.".to_owned()]);
     }
 
-    if let Some(lines) = searched_conditions(view) {
-        return lines;
+    if let Some(headline) = searched_conditions(view) {
+        return headline;
     }
 
     let advised_rows = view.advised_rows();
@@ -130,7 +129,9 @@ fn advice_lines(view: &SweepView<'_>) -> Vec<String> {
     if work_grows_with_team {
         let has_one_decision = view.findings.decision.only.is_some();
         if has_one_decision && let [row] = advised_rows[..] {
-            return [advice_by_work_rate(view, row)].into_iter().chain(explain_lower_work_rate(view, row)).collect();
+            let mut headline = Headline::new(vec![advice_by_work_rate(view, row)]);
+            headline.add(Role::Reason, explain_lower_work_rate(view, row));
+            return headline;
         }
     } else if let [(rows, choice)] = &groups[..] {
         return for_group(view, rows, *choice);
@@ -141,10 +142,10 @@ fn advice_lines(view: &SweepView<'_>) -> Vec<String> {
 
     let has_nothing_to_choose = groups.iter().all(|(rows, _)| rows.len() == 1);
     if has_nothing_to_choose && let Some(sentence) = effect::sentence(view) {
-        return vec![sentence];
+        return Headline::new(vec![sentence]);
     }
     let all_rows: Vec<usize> = (0..view.sweep.rows.len()).collect();
-    explain_no_advice(view, &all_rows)
+    Headline::new(explain_no_advice(view, &all_rows))
 }
 
 /// Warns that more runs could change the advice, and names the option that adds runs.
@@ -232,26 +233,29 @@ pub(super) fn loses_to_untried_agent(view: &SweepView<'_>, advised: usize) -> bo
 }
 
 /// Returns the advice on rows that share their conditions.
-pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Vec<String> {
+pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Headline {
     // Measurements of real teams can overrule the simulation.
     if let Some(lines) = overruling_among(view.sweep, &view.findings, rows) {
-        return lines;
+        return Headline::new(lines);
     }
-    if let Some(lines) = for_searched_group(view, rows, choice) {
-        return lines;
+    if let Some(headline) = for_searched_group(view, rows, choice) {
+        return headline;
     }
-    let Some(choice) = choice else { return explain_no_advice(view, rows) };
-    let Some(team) = view.advice.outcomes[choice.team] else { return explain_no_advice(view, rows) };
+    let Some(choice) = choice else { return Headline::new(explain_no_advice(view, rows)) };
+    let Some(team) = view.advice.outcomes[choice.team] else { return Headline::new(explain_no_advice(view, rows)) };
     if adds_only_work(view, choice.team) {
-        return cost_of_each_size(view, rows);
+        return Headline::new(cost_of_each_size(view, rows));
     }
     let summary = format!("{}: {}", view.team_in_words(choice.team), figures(view, choice.team));
     if rows.len() == 1 {
         // The percentiles of a stream already show how much its tasks vary.
         if stream::has_task_figures(view) {
-            return vec![summary + "."];
+            return Headline::new(vec![summary + "."]);
         }
-        return [vec![summary + ".", outcome::range(&team)], beyond_log::lines(view, choice.team)].concat();
+        let mut headline = Headline::new(vec![summary + "."]);
+        headline.add(Role::Advice, [outcome::range(&team)]);
+        headline.add(Role::Premise, beyond_log::lines(view, choice.team));
+        return headline;
     }
 
     let speedup_clause = speedup_clause(view, choice.team, team.correction).unwrap_or_default();
@@ -271,23 +275,24 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
         format!("Use {summary}")
     };
 
-    let mut lines = vec![first_line];
+    let mut headline = Headline::new(vec![first_line]);
     let beyond_log = beyond_log::lines(view, choice.team);
     let cheaper = spending::cheaper_choice(view, choice.team);
     if beyond_log.is_empty() {
         let reasons: Vec<String> = [explain_choice(view, rows, choice)].into_iter().chain(cheaper).collect();
-        lines.push(reasons.join(" "));
+        headline.add(Role::Reason, [reasons.join(" ")]);
     } else {
-        lines.extend((choice.team != choice.fastest).then(|| explain_choice(view, rows, choice)));
-        lines.extend(beyond_log.into_iter().chain(cheaper));
+        headline.add(Role::Reason, (choice.team != choice.fastest).then(|| explain_choice(view, rows, choice)));
+        headline.add(Role::Premise, beyond_log);
+        headline.add(Role::Warning, cheaper);
     }
     if matches!(view.advice.metric.as_str(), "quality" | "all_right") {
-        lines.extend(highest_quality(view, rows, choice.team));
+        headline.add(Role::Warning, highest_quality(view, rows, choice.team));
     }
     if speedup.is_some_and(|speedup| speedup <= 1.0 && !loses_to_one_agent(speedup)) {
-        lines.push("One agent alone is as fast.".to_owned());
+        headline.add(Role::Warning, ["One agent alone is as fast.".to_owned()]);
     }
-    lines
+    headline
 }
 
 /// Returns true if one agent is `advised` only because the job is a single piece, to which each further agent adds calls.
@@ -319,7 +324,7 @@ fn cost_of_each_size(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
 }
 
 /// Returns the trade-off of an open curve, or the outcome of a selection within limits.
-fn for_searched_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Option<Vec<String>> {
+fn for_searched_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamChoice>) -> Option<Headline> {
     let search = &view.findings.search;
     let first_row = *rows.first()?;
     let beyond_log = choice.map_or_default(|choice| beyond_log::lines(view, choice.team));
@@ -328,19 +333,24 @@ fn for_searched_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamC
         if let Some(rival) = searched::only_rival(view, open) {
             lines[0] = format!("{} {rival}", lines[0]);
         }
-        return Some([lines, beyond_log].concat());
+        return Some(Headline::new([lines, beyond_log].concat()));
     }
 
     let contest = search.limited_at(first_row)?;
     let words = searched::selection_words(view, contest);
     let exact_times = searched::exact_times_line(contest);
     let Some(TeamChoice { team, .. }) = choice else {
-        return Some(searched::without_team(view, rows, words).into_iter().chain(exact_times).collect());
+        let lines = searched::without_team(view, rows, words).into_iter().chain(exact_times).collect();
+        return Some(Headline::new(lines));
     };
     let speedup = speedup_clause(view, team, view.advice.outcomes[team]?.correction).unwrap_or_default();
     let advice = format!("Use {}: {}{speedup}.", view.team_in_words(team), figures(view, team));
     let reason: Vec<String> = [words.reason()].into_iter().chain(words.other_sizes()).collect();
-    Some([vec![advice], Vec::from_iter(exact_times), vec![reason.join(" ")], beyond_log].concat())
+
+    let mut headline = Headline::new(vec![advice]);
+    headline.add(Role::Reason, [reason.join(" ")]);
+    headline.add(Role::Premise, exact_times.into_iter().chain(beyond_log));
+    Some(headline)
 }
 
 /// Returns ", 6.6 times as fast as one" for the `advised` team of a single curve, if it is faster than one agent.
@@ -530,14 +540,15 @@ fn explain_no_advice(view: &SweepView<'_>, rows: &[usize]) -> Vec<String> {
 
 /// Returns one piece of advice that covers all conditions, and the rule behind it. The table marks the advised team of
 /// each condition.
-fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
+fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Headline {
     // The advice covers only the rows with the same kind of work, fixed or scaled, as the first part of the summary.
-    let Some(part) = view.findings.summary.parts.first() else { return Vec::new() };
+    let Some(part) = view.findings.summary.parts.first() else { return Headline::default() };
     let has_main_work = |row: &usize| view.sweep.is_scaled(&view.sweep.rows[*row]) == part.is_scaled;
     let advised: Vec<usize> = advised.iter().copied().filter(has_main_work).collect();
     let groups: Vec<_> = view.advice.groups.iter().filter(|(rows, _)| has_main_work(&rows[0])).collect();
     if advised.is_empty() {
-        return explain_no_advice(view, &groups.iter().flat_map(|(rows, _)| rows).copied().collect::<Vec<_>>());
+        let rows: Vec<usize> = groups.iter().flat_map(|(rows, _)| rows).copied().collect();
+        return Headline::new(explain_no_advice(view, &rows));
     }
     if let [(rows, choice)] = &groups[..]
         && !part.is_scaled
@@ -579,7 +590,10 @@ fn advice_by_condition(view: &SweepView<'_>, advised: &[usize]) -> Vec<String> {
         let requirement = streams::requirement(part.has_overloads);
         rule = format!("{rule} No team {requirement} in {unadvised} of {} conditions.", part.best.conditions);
     }
-    vec![advice, rule]
+
+    let mut headline = Headline::new(vec![advice]);
+    headline.add(Role::Reason, [rule]);
+    headline
 }
 
 /// Names the team that is good under all conditions ("Use 4 agents for every model tried."), or else the range of the

@@ -52,6 +52,7 @@ use crate::report::sweeps::verdict_table::VerdictTable;
 use crate::report::sweeps::{both_jobs, charts, sweep_summary};
 use crate::report::wording::explanations::{rests_on_line, tested};
 use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
+use crate::report::wording::headline::Headline;
 use crate::report::wording::job::{agents_line, job_line, unusual_baseline};
 use crate::report::wording::{advice, causes, outcome};
 use architectures::ArchitectureComparison;
@@ -127,18 +128,23 @@ impl<'a> SweepAnswer<'a> {
     pub fn headline(&self) -> Vec<String> {
         match &self.custom_headline {
             Some(headline) => headline.clone(),
-            None => [self.advice_lines(), sentences(&self.findings().doubts)].concat(),
+            None => [self.advice().into_lines(), sentences(&self.findings().doubts)].concat(),
         }
     }
 
-    fn advice_lines(&self) -> Vec<String> {
+    /// Returns the index in the headline at which a premise belongs, unless the headline has been replaced.
+    pub(crate) fn premise_position(&self) -> usize {
+        self.advice().premise_position()
+    }
+
+    fn advice(&self) -> Headline {
         // Measurements of real teams can overrule the simulation.
         if let Some(lines) = overruling(self.sweep(), self.findings()) {
-            return lines;
+            return Headline::new(lines);
         }
         // The policy may be to use one agent, or to give no advice. One sentence then replaces the advice on teams.
         if let Some(line) = advice::of_policy(&self.findings().decision.policy, self.view.terms()) {
-            return vec![line];
+            return Headline::new(vec![line]);
         }
         // A sweep that needs an overview may still fit a table of points. Then it keeps the headline of a small sweep.
         if let Some(summary) = self.overview()
@@ -146,9 +152,9 @@ impl<'a> SweepAnswer<'a> {
         {
             let mut lines = headline::of_overview(&self.view, sweep_summary::headline(summary));
             lines.extend(outcome::correction_note(self.view.advice.outcomes.iter().flatten()));
-            return lines;
+            return Headline::new(lines);
         }
-        headline::lines(&self.view)
+        headline::build(&self.view)
     }
 
     /// Returns the figures of all points, before they are laid out.
@@ -642,7 +648,7 @@ impl<'a> SweepAnswer<'a> {
             return Some(headline::advice_by_work_rate(&self.view, advised));
         }
         let choice = self.view.advice.choice(rows);
-        headline::for_group(&self.view, rows, choice).into_iter().next()
+        headline::for_group(&self.view, rows, choice).into_lines().into_iter().next()
     }
 
     /// Returns the team that the headline names under each condition, with the other teams that tie with it. If shared

@@ -76,7 +76,7 @@ impl Builder<'_> {
         let is_one_contest = self.grid.steps.axes.iter().all(|axis| view.advice.choices.contains(axis));
         let mut lines = match advised[..] {
             _ if is_one_contest && !self.is_scaled(condition) => {
-                headline::for_group(view, &condition.rows, view.advice.choice(&condition.rows))
+                headline::for_group(view, &condition.rows, view.advice.choice(&condition.rows)).into_lines()
             }
             [] => vec!["No team is advised.".to_owned()],
             [row] if is_one_contest => vec![headline::advice_by_work_rate(view, row)],
