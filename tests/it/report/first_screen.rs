@@ -106,6 +106,19 @@ fn premise_names_the_team_that_another_default_would_choose() {
 }
 
 #[test]
+fn premise_quotes_the_table_for_a_team_that_the_default_does_not_affect() {
+    let job = "--tasks 60 --serial 10% --latency 30s --error-rate 0.1 --conflict-probability 0.05";
+    let tokens = "--model claude-sonnet-5 --input-tokens 6000 --output-tokens 800";
+    let sweep = document(&format!("sweep {job} {tokens} -a all"));
+
+    let assumed = sweep["assumed"].as_array().expect("assumptions");
+    let claims = assumed.iter().find(|entry| entry["key"].as_str().is_some_and(|key| key.ends_with("claims")));
+    let team = &claims.expect("the default of self_claim")["other_team"];
+    let row: usize = serde_json::from_value(team["row"].clone()).expect("a team of another architecture");
+    assert_eq!(team["time_s"], sweep["rows"][row]["makespan_s.mean"]);
+}
+
+#[test]
 fn premise_does_not_offer_unnoticed_errors_as_a_remedy() {
     let text = screen("sweep --tasks 50 --serial 10% --latency 20s --spread 0 --error-rate 0.1 -n 1,24,45");
 

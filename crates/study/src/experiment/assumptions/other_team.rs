@@ -56,6 +56,8 @@ struct ComparedTeam {
     /// What sets the team apart from others of its size, each as `name value`.
     settings: Vec<String>,
     most_calls: u64,
+    /// The mean time that the table shows.
+    seconds: f64,
 }
 
 impl ComparedTeams {
@@ -75,7 +77,8 @@ impl ComparedTeams {
         for (index, row) in result.rows.iter().enumerate() {
             let point = settings_of(file, &result.axes, &row.axes)?;
             let most_calls = ALWAYS_ALLOWED_CALLS.max(MOST_CALLS_PER_EVENT * events_of_run(row)) as u64;
-            teams.push(ComparedTeam { point, settings: summary.curve_settings(index), most_calls });
+            let seconds = row.makespan()?.mean;
+            teams.push(ComparedTeam { point, settings: summary.curve_settings(index), most_calls, seconds });
         }
 
         let events_per_run = result.rows.iter().map(events_of_run).sum();
@@ -155,7 +158,17 @@ impl ComparedTeams {
         } else {
             OtherSize::About
         };
-        Some(OtherTeam { row: choice.team, agents: chosen.agents, size, settings, seconds: chosen.time, wrong_share })
+        let seconds = self.time_to_quote(&self.teams[choice.team], chosen.time, runs)?;
+        Some(OtherTeam { row: choice.team, agents: chosen.agents, size, settings, seconds, wrong_share })
+    }
+
+    /// Returns the time of a `team` whose first `runs` took `seconds` under another default. If that default makes no
+    /// difference to the team, the time is the one in the table, which rests on more runs.
+    fn time_to_quote(&self, team: &ComparedTeam, seconds: f64, runs: u64) -> Option<f64> {
+        let point: Vec<_> = team.point.iter().map(|(path, value)| (path.as_str(), value)).collect();
+        let trial = Trial::at(&self.file, &point, &[])?;
+        let unchanged = trial.candidate(&trial.run(0..runs, &Samplers::default()));
+        Some(if unchanged.time.total_cmp(&seconds).is_eq() { team.seconds } else { seconds })
     }
 }
 
