@@ -242,12 +242,12 @@ def test_aiohttp_resolves_paths_against_its_base_url(rehearser: Rehearser) -> No
 
 
 @BOTH_SCHEMES
-@pytest.mark.parametrize("pattern", ["all://", "all://127.0.0.1:{port}"])
+@pytest.mark.parametrize("pattern", ["all://", "all://{server}"])
 def test_mounted_transport_limits_the_calls_unless_it_multiplexes(rehearser: Rehearser, pattern: str) -> None:
     source = f"""
         import concurrent.futures, httpx
         transport = httpx.HTTPTransport(limits=httpx.Limits(max_connections=1), http2=sys.argv[1] == "http2")
-        client = httpx.Client(mounts={{"{pattern.format(port=rehearser.server.server_port)}": transport}})
+        client = httpx.Client(mounts={{"{pattern}".format(server=URL.partition("//")[2]): transport}})
         with concurrent.futures.ThreadPoolExecutor(2) as threads:
             list(threads.map(lambda n: client.post(CHAT, json=body("m", str(n))), range(2)))
     """

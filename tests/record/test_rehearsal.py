@@ -289,7 +289,7 @@ def test_interrupted_run_of_a_series_is_saved_apart(rehearser, send):
     [
         (lambda text: text[:-20], "line 3 is damaged"),
         (lambda text: "".join(text.splitlines(keepends=True)[:2]), "1 replies instead of 2"),
-        (lambda text: text.replace('"replies":2', '"replies":3', 1), "newer brooks"),
+        (lambda text: text.replace('{"replies":', '{"replies":9', 1), "newer brooks"),
         (lambda text: "", "not a file of replies"),
     ],
 )

@@ -83,7 +83,7 @@ def test_preparation_gets_dummy_keys_and_a_stand_in_of_its_own(rehearser: Rehear
 
 
 def test_preparation_is_guarded(rehearser: Rehearser, elsewhere: Elsewhere) -> None:
-    line = f"curl -q -d {{}} http://{elsewhere.address}/v1/chat/completions"
+    line = f"echo url=http://{elsewhere.address}/v1/chat/completions | curl -q -d {{}} --config -"
     result = rehearser.rehearse(rehearser.record_one_call(), "--prepare", line)
 
     assert_refused_as_model(result, "127.0.0.2")
@@ -105,7 +105,12 @@ def test_tool_without_a_hook_is_refused_and_the_size_gets_no_row(rehearser: Rehe
 @BOTH_MODES
 @pytest.mark.parametrize("path", ["/v1/messages", "/v1/images/generations", "/v1beta/models/m:generateContent?a=b"])
 def test_path_of_a_model_is_refused(rehearser: Rehearser, elsewhere: Elsewhere, options: list[str], path: str) -> None:
-    source = f"{CURL}\n    curl('-d', json.dumps(body('m')), 'http://{elsewhere.address}{path}')"
+    # The hooks would notice an address among curl's arguments. In a file, only the proxy sees it.
+    source = f"""{CURL}
+    with open("address", "w") as file:
+        file.write("url=http://{elsewhere.address}{path}")
+    curl("-d", json.dumps(body("m")), "--config", "address")
+    """
 
     assert_refused_as_model(rehearser.rehearse(rehearser.record_one_call(source), *options), "127.0.0.2")
     assert elsewhere.requests == []

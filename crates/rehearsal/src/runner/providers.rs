@@ -189,9 +189,13 @@ pub(super) fn is_for_model(path: &str, body: &[u8]) -> bool {
         return true;
     }
 
+    // A chat service may be told the name of a model too, but it takes no list of messages with it.
+    let names_model = |request: Value| {
+        request["model"].is_string() && (!path.ends_with("/messages") || request["messages"].is_array())
+    };
     // Azure and Bedrock name the model in the path.
     SHARED_PATHS.iter().any(|end| path.ends_with(end))
         && (path.contains("/deployments/")
             || path.starts_with("/model/")
-            || serde_json::from_slice::<Value>(body).is_ok_and(|request| request["model"].is_string()))
+            || serde_json::from_slice::<Value>(body).is_ok_and(names_model))
 }
