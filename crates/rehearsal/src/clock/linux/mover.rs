@@ -153,7 +153,7 @@ impl<'a> Mover<'a> {
         match &mut self.motion {
             Motion::Flowing(flowing) => flowing.count_obstacle(obstacle, self.last_look.elapsed()),
             Motion::Standing(standing) if obstacle == Obstacle::Computing => {
-                standing.count_work(self.survey.has_suspect())
+                standing.count_work(self.survey.has_suspect());
             }
             Motion::Standing(standing) => standing.count_unknown_wait(obstacle, &self.survey.threads),
         }
