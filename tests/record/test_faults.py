@@ -265,12 +265,12 @@ def test_search_that_tests_nothing_does_not_pass(rehearser):
 
 
 def test_quoted_output_has_no_secret(rehearser):
-    rehearser.environment["DATABASE_PASSWORD"] = "kq7Vw2ZrTx9Lm"
+    rehearser.environment["DATABASE_PASSWORD"] = "kqVwZrTxLmHdPsYbNcGf"
     source = "print(os.environ['DATABASE_PASSWORD'], os.getpid(), careful('Hello'))"
 
     result = search(rehearser, record(rehearser, source), "error", "--format", "json")
 
-    assert "two clean runs differ" in result.stdout and "kq7Vw2ZrTx9Lm" not in result.stdout
+    assert "two clean runs differ" in result.stdout and "kqVwZrTxLmHdPsYbNcGf" not in result.stdout
 
 
 def test_failure_that_a_database_may_hold_is_only_a_note(rehearser):
