@@ -204,7 +204,8 @@ impl<'a> Answer<'a> {
         self.study(Studies::NONE).measured_json()
     }
 
-    /// Returns the advice or the refusal, followed by its caveats, one line each.
+    /// Returns the opening lines of the screen: the advice or the refusal, followed by its caveats. A warning that
+    /// puts the advice in doubt comes first.
     pub fn headline(&self) -> Vec<String> {
         self.study(Studies::HEADLINE).headline()
     }

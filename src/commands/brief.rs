@@ -40,7 +40,7 @@ impl Answer<'_> {
         let rendering = self.study(Studies::VERDICTS);
         let verdicts = rendering.sweep().map(|answer| sweep_summary::verdict_series(answer.summary()));
         let contents = json!({
-            "headline": rendering.shown_headline(),
+            "headline": rendering.headline(),
             "chosen": rendering.advice.chosen_json(),
             "points": rows::table_json(&self.brief_columns()),
             "verdicts": rows::table_json(&verdicts.unwrap_or_else(|| rendering.advice.brief_verdicts())),

@@ -39,24 +39,14 @@ pub(crate) struct Rendering<'a> {
 }
 
 impl<'a> Rendering<'a> {
-    /// Returns the advice or the refusal, followed by its caveats, one line each.
+    /// Returns the opening lines of the screen: any warnings, the advice or the refusal, and its caveats.
     pub(crate) fn headline(&self) -> Vec<String> {
-        self.complete_headline(|advice| advice.headline())
-    }
-
-    /// Returns the headline in the order of the screen.
-    pub(crate) fn shown_headline(&self) -> Vec<String> {
-        self.complete_headline(|advice| advice.shown_headline())
-    }
-
-    fn complete_headline(&self, lines_of: fn(&dyn Advice) -> Vec<String>) -> Vec<String> {
-        self.measured_headline().around(self.with_premise(lines_of(self.advice)))
+        self.measured_headline().around(self.with_premise(self.advice.headline()))
     }
 
     fn frame(&self) -> Frame {
         Frame {
             headline: self.headline(),
-            shown_headline: self.shown_headline(),
             premise: self.premise.as_ref().map(|premise| premise.text.clone()),
             stream_warning: self.advice.stream_warning(),
         }
@@ -202,7 +192,7 @@ impl<'a> Rendering<'a> {
     pub(crate) fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
         let mut explored = self.advice.explored();
         if self.premise.is_some() {
-            explored = explored.map(|answer| answer.with_headline(self.shown_headline()));
+            explored = explored.map(|answer| answer.with_headline(self.headline()));
         }
         let with_explorer = explored.and_then(|answer| answer.page(origin, self.assumptions()));
         let mut page = with_explorer.unwrap_or_else(|| {
@@ -245,7 +235,7 @@ impl crate::report::laws::fit_of_sweep::SweepJudgement for Rendering<'_> {
         let (laws, _) = self.advice.sweep()?.laws_and_findings(is_verbose);
 
         let mut document = Document::default();
-        document.wrapped_headline(self.shown_headline());
+        document.wrapped_headline(self.headline());
         laws?.add_to(&mut document, detail);
         Some(document)
     }

@@ -23,9 +23,7 @@ use crate::report::wording::{causes, explanations};
 /// The sentences around an answer, complete with what the studies and the measurements add to them.
 pub(crate) struct Frame {
     pub(crate) headline: Vec<String>,
-    /// The same lines in the order of the screen.
-    pub(crate) shown_headline: Vec<String>,
-    /// The line on a default, which both contain.
+    /// The line on a default, which the headline contains.
     pub(crate) premise: Option<String>,
     pub(crate) stream_warning: Option<Note>,
 }
@@ -33,8 +31,7 @@ pub(crate) struct Frame {
 impl Frame {
     /// Returns the frame of an answer to which nothing is added.
     pub(crate) fn of_rows(answer: &SweepAnswer<'_>) -> Frame {
-        let headline = answer.headline();
-        Frame { shown_headline: headline.clone(), headline, premise: None, stream_warning: answer.stream_warning() }
+        Frame { headline: answer.headline(), premise: None, stream_warning: answer.stream_warning() }
     }
 }
 
@@ -77,7 +74,7 @@ impl SweepDocument<'_> {
         let searched: Value = findings.search.added.iter().flatten().map(|&row| table[row].clone()).collect();
         let contents = json!({
             "scenario": sweep.scenario, "question": sweep.question, "axes": sweep.axes, "baseline": sweep.baseline,
-            "headline": self.frame.shown_headline,
+            "headline": self.frame.headline,
             "chosen": chosen(answer),
             "advice": advice,
             "searched": searched,

@@ -87,11 +87,6 @@ pub(crate) trait Advice: Send + Sync {
     /// Returns the advice, or the reason why none can be given, followed by any caveats.
     fn headline(&self) -> Vec<String>;
 
-    /// Returns the headline in the order that people see, in which a warning may come before the advice.
-    fn shown_headline(&self) -> Vec<String> {
-        self.headline()
-    }
-
     /// Returns the index in the headline at which a premise belongs, which is after the advice and its reason.
     fn premise_position(&self) -> usize {
         1

@@ -27,11 +27,6 @@ impl WorkflowAdvice {
         answer.advised_slots = workflow.slots.advice.iter().filter_map(|advice| advice.advised).collect();
         answer
     }
-
-    /// Returns the answer with its headline in the order of the screen.
-    fn shown_answer(&self) -> SweepAnswer<'_> {
-        self.answer().with_headline(self.shown_headline())
-    }
 }
 
 /// The part of the report of `compare`, `optimal` or `run` that applies only if the scenario is a workflow. For any
@@ -82,7 +77,7 @@ impl WorkflowView {
 
 impl Advice for WorkflowAdvice {
     fn document(&self, detail: Detail) -> Document {
-        self.report.document(&self.shown_answer(), detail)
+        self.report.document(&self.answer(), detail)
     }
 
     fn json(&self, frame: &Frame) -> Value {
@@ -108,16 +103,12 @@ impl Advice for WorkflowAdvice {
         self.report.headline()
     }
 
-    fn shown_headline(&self) -> Vec<String> {
-        self.report.shown_headline()
-    }
-
     fn sweep(&self) -> Option<SweepAnswer<'_>> {
         Some(self.answer())
     }
 
     fn explored(&self) -> Option<Explored<'_>> {
-        Some(Explored::Workflow(&self.report, self.shown_answer()))
+        Some(Explored::Workflow(&self.report, self.answer()))
     }
 
     fn stream_warning(&self) -> Option<Note> {
@@ -126,7 +117,7 @@ impl Advice for WorkflowAdvice {
 
     fn chart(&self) -> Option<String> {
         let is_file = true;
-        self.report.panel_chart(&self.shown_answer())?.to_svg(is_file)
+        self.report.panel_chart(&self.answer())?.to_svg(is_file)
     }
 }
 

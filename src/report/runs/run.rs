@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 use crate::engine::Time;
 use crate::experiment::work_bounds::SerialShare;
 use crate::experiment::{Laws, PointResult, WorkBounds, sweep};
-use crate::record::{Ending, INCIDENTS, INNER_METRICS, METRICS, Metric, Metrics, TimeBudget};
+use crate::record::{Ending, INCIDENTS, METRICS, Metric, Metrics, TimeBudget};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::runs::budget::waiting_json;
@@ -193,17 +193,13 @@ impl RunReport {
     /// Builds a table of one row with all figures.
     pub fn table(&self) -> Table {
         let run = &self.run;
-        // Programs rely on the positions of the columns. Only the first `INNER_METRICS` metrics stand in the middle of
-        // the row, and metrics that were added later come at its end.
-        let (older_metrics, newer_metrics) = METRICS.split_at(INNER_METRICS);
-
         let mut fields = vec![
             (Column::text("scenario", "scenario"), Cell::text(&self.scenario)),
             (Column::text("architecture", "architecture"), Cell::text(&self.architecture)),
             (Column::number("agents", "agents"), Cell::count(u64::from(run.agents))),
             (Column::text("ending", "ending"), Cell { shown: self.ending_in_words(), ..Cell::text(run.ending.name()) }),
         ];
-        fields.extend(older_metrics.iter().map(|metric| metric_field(metric, run)));
+        fields.extend(METRICS.iter().map(|metric| metric_field(metric, run)));
         for incident in INCIDENTS {
             let count = u64::from(run.incidents.of(incident.kind));
             fields.push((Column::number(incident.name, incident.name), Cell::count(count)));
@@ -211,7 +207,6 @@ impl RunReport {
         fields.extend(self.speedup_fields());
         fields.push((Column::number("seed", "seed"), Cell::text(self.seed.to_string())));
         fields.push((Column::text("digest", "digest"), Cell::text(run.digest().to_string())));
-        fields.extend(newer_metrics.iter().map(|metric| metric_field(metric, run)));
 
         let (columns, row): (Vec<Column>, Vec<Cell>) = fields.into_iter().unzip();
         let mut table = Table::new(columns);

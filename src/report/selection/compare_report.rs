@@ -233,7 +233,7 @@ impl Advice for CompareReport {
 
         let mut document = Document::titled(format!("{}: a comparison", self.rows.scenario));
         let shown_answer = self.shown_answer();
-        document.wrapped_headline(self.shown_headline()).gap();
+        document.wrapped_headline(self.headline()).gap();
 
         if detail.is_page() {
             let differences: String = ranked
@@ -280,7 +280,7 @@ impl Advice for CompareReport {
         let comparisons = compare::json_for_metric(&self.comparisons, self.terms().time);
         let answer = self.answer();
         let contents = json!({
-            "scenario": self.rows.scenario, "headline": frame.shown_headline, "chosen": data::chosen(&answer),
+            "scenario": self.rows.scenario, "headline": frame.headline, "chosen": data::chosen(&answer),
             "comparisons": comparisons, "answer": data::advised(&answer, frame),
         });
         with_header(Some(self.rows.seed), &self.command, contents)
@@ -303,13 +303,6 @@ impl Advice for CompareReport {
 
     fn headline(&self) -> Vec<String> {
         self.shown_answer().headline()
-    }
-
-    fn shown_headline(&self) -> Vec<String> {
-        match self.workflow.shown() {
-            Some(workflow) if self.conditions.is_none() => workflow.shown_headline(),
-            _ => self.headline(),
-        }
     }
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {

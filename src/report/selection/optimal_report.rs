@@ -333,7 +333,7 @@ impl Advice for OptimalReport {
         let is_open = self.is_open();
         json["open"] = is_open.into();
         json["findings"] = findings::of_team_json(self.diagnosis.as_ref());
-        json["headline"] = frame.shown_headline.clone().into();
+        json["headline"] = frame.headline.clone().into();
         json["chosen"] = optimal_table::chosen_json(all, advised, self.result.is_settled(), is_open);
 
         let mut verdict = self.verdict(true);

@@ -4,12 +4,11 @@ use crate::experiment::PointResult;
 use crate::experiment::requests::{LOAD_COLUMNS, Load, STEADY_COLUMN};
 use crate::experiment::summary::verdict::RowVerdict;
 use crate::experiment::sweep::table_reader::{EXTRAPOLATED_COLUMN, NO_BATCH_MEANS, PAIRING_COLUMNS};
-use crate::record::is_appended;
 use crate::report::sweeps::series::Values;
 use crate::scenario::MODEL_AXIS;
 
-/// A metric needs no entry: the metrics without one follow all listed columns. To add another kind of column, first
-/// list those metrics, so that the order stays that of their introduction.
+/// `cli::stored::stored_model` uses this order to tell which columns an older model recorded. A new metric needs no
+/// entry: its cells are empty in a stored sweep that lacks it.
 pub(crate) static APPENDED_COLUMNS: &[AppendedColumn] = &[
     metric("quota_wait_s"),
     metric("person_tasks"),
@@ -79,21 +78,16 @@ const fn metric(name: &'static str) -> AppendedColumn {
 }
 
 /// Returns the index of the entry that a column belongs to. `request_cost.mean` belongs to the metric `request_cost`.
-fn index(column: &str) -> Option<usize> {
+pub(crate) fn position(column: &str) -> Option<usize> {
     APPENDED_COLUMNS.iter().position(|entry| match entry.source {
         Source::Metric => column.split('.').next() == Some(entry.name),
         _ => column == entry.name,
     })
 }
 
-/// Returns the key by which the appended columns are sorted, or `None` for a column that stands before them all.
-pub(crate) fn position(column: &str) -> Option<usize> {
-    index(column).or_else(|| is_appended(column).then_some(APPENDED_COLUMNS.len()))
-}
-
 /// Returns the entry that a column belongs to, if it has one.
 pub(crate) fn find(column: &str) -> Option<&'static AppendedColumn> {
-    index(column).map(|index| &APPENDED_COLUMNS[index])
+    position(column).map(|index| &APPENDED_COLUMNS[index])
 }
 
 /// Marks the points that an adaptive sweep stopped early.
@@ -141,13 +135,12 @@ fn gunther_predictions(rows: &[RowVerdict]) -> Values {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::record::{INNER_METRICS, METRICS};
+    use crate::experiment::sweep::model1;
 
     #[test]
-    fn listed_metrics_are_the_first_appended_metrics() {
-        let entries = APPENDED_COLUMNS.iter().filter(|entry| matches!(entry.source, Source::Metric));
-        let listed: Vec<&str> = entries.map(|entry| entry.name).collect();
-        let appended: Vec<&str> = METRICS[INNER_METRICS..].iter().map(|metric| metric.name).collect();
-        assert_eq!(listed, appended[..listed.len()]);
+    fn stored_tables_may_lack_the_listed_metrics() {
+        for entry in APPENDED_COLUMNS.iter().filter(|entry| matches!(entry.source, Source::Metric)) {
+            assert!(model1::is_later_metric(entry.name), "{}", entry.name);
+        }
     }
 }

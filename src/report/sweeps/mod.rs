@@ -1,7 +1,7 @@
 //! Sweeps: the answer, the summary, the page, and the rows for files.
 //!
 //! `screen` orders the parts of the screen, and `sweep_answer` and `verdict_table` word them. A page adds `sweep_page`.
-//! `charts` has the panels of the chart, and `appended_columns` the order of the columns in files.
+//! `charts` has the panels of the chart, and `appended_columns` the columns that stored sweeps may lack.
 
 pub(crate) mod answer_rows;
 pub(crate) mod appended_columns;

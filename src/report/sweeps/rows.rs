@@ -14,7 +14,7 @@ use crate::experiment::sweep::QueueNames;
 use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{PointResult, SweepResult};
-use crate::record::{INCIDENTS, INNER_METRICS, MAKESPAN_KEY, METRICS, Metric, Metrics, TimeBudget};
+use crate::record::{INCIDENTS, MAKESPAN_KEY, METRICS, Metric, Metrics, TimeBudget};
 use crate::report::render::table;
 use crate::report::sweeps::appended_columns::{self, APPENDED_COLUMNS, Source};
 use crate::scaling::{Interval, Summary};
@@ -224,11 +224,6 @@ fn is_curve_column(column: &str) -> bool {
     appended_columns::find(column).is_some_and(|entry| matches!(entry.source, Source::Curves(_)))
 }
 
-/// Moves the appended columns to the end, in their order. The sort is stable, so all others keep their order.
-fn sort_appended_columns(columns: &mut [Series]) {
-    columns.sort_by_cached_key(|series| appended_columns::position(&series.name));
-}
-
 /// Returns the columns of the team's time: the parts of the budget, the causes of waiting, the named queues.
 fn time_share_columns(sweep: &SweepResult, queues: &QueueNames) -> Vec<Series> {
     let budget = TimeBudget::default();
@@ -270,7 +265,7 @@ fn run_column(metric: &Metric, points: &[(&PointResult, &[Metrics])]) -> Series 
 }
 
 /// Returns the columns of single runs in the order of the files: axes, architecture, agents, replication, ending,
-/// inner metrics, incidents, digest, model version, and the appended metrics.
+/// metrics, incidents, digest and model version.
 pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) -> Vec<Series> {
     let mut columns = Vec::new();
     for (index, path) in sweep.axes.iter().enumerate().filter(|(_, path)| !is_agents(path)) {
@@ -287,7 +282,7 @@ pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) ->
     columns.push(Series::whole("replication", points.iter().flat_map(|(_, runs)| 0..runs.len())));
     columns.push(Series::text("ending", runs().map(|run| run.ending.name().to_owned())));
 
-    columns.extend(METRICS[..INNER_METRICS].iter().map(|metric| run_column(metric, points)));
+    columns.extend(METRICS.iter().map(|metric| run_column(metric, points)));
     for incident in INCIDENTS {
         let counts = runs().map(|run| run.incidents.of(incident.kind) as usize);
         columns.push(Series::whole(incident.name, counts));
@@ -295,8 +290,6 @@ pub fn run_series(sweep: &SweepResult, points: &[(&PointResult, &[Metrics])]) ->
 
     columns.push(Series::text("digest", runs().map(|run| run.digest().to_string())));
     columns.push(Series::whole("model_version", runs().map(|_| MODEL_VERSION as usize)));
-    columns.extend(METRICS[INNER_METRICS..].iter().map(|metric| run_column(metric, points)));
-    sort_appended_columns(&mut columns);
     columns
 }
 

@@ -153,23 +153,23 @@ fn debate() -> Vec<Value> {
 }
 
 #[test]
-fn released_headlines_of_a_debate_start_with_the_advice() {
+fn every_headline_of_a_debate_has_the_warning_before_the_advice() {
     let folder = recorded(&debate());
     run(&folder, "sweep run.jsonl -o out").done();
 
-    for (command, key, advice_line, warning_line) in [
-        ("sweep run.jsonl", "/answer/headline", 0, 1),
-        ("sweep run.jsonl", "/summary/headline", 0, 1),
-        ("compare run.jsonl", "/answer/headline", 0, 1),
-        ("optimal run.jsonl", "/verdict", 0, 1),
-        ("report out", "/verdict", 0, 1),
-        ("sweep run.jsonl", "/headline", 1, 0),
-        ("sweep run.jsonl --brief", "/headline", 1, 0),
+    for (command, key) in [
+        ("sweep run.jsonl", "/answer/headline"),
+        ("sweep run.jsonl", "/summary/headline"),
+        ("compare run.jsonl", "/answer/headline"),
+        ("optimal run.jsonl", "/verdict"),
+        ("report out", "/verdict"),
+        ("sweep run.jsonl", "/headline"),
+        ("sweep run.jsonl --brief", "/headline"),
     ] {
         let document = run(&folder, &format!("{command} --format json")).json();
         let lines = document.pointer(key).unwrap();
-        assert!(lines[advice_line].as_str().unwrap().starts_with("Use 3 workers"), "{command}, {key}: {lines}");
-        assert!(lines[warning_line].as_str().unwrap().starts_with("In 2 rounds"), "{command}, {key}: {lines}");
+        assert!(lines[0].as_str().unwrap().starts_with("In 2 rounds"), "{command}, {key}: {lines}");
+        assert!(lines[1].as_str().unwrap().starts_with("Use 3 workers"), "{command}, {key}: {lines}");
     }
     for command in ["compare run.jsonl", "optimal run.jsonl", "report out"] {
         assert!(screen(&folder, command).starts_with("In 2 rounds"), "{command}");

@@ -491,16 +491,6 @@ fn the_json_of_a_pilot_has_the_keys_of_a_stored_one() {
 }
 
 #[test]
-fn the_summary_keeps_its_line_on_tokens_if_the_scenario_states_none() {
-    for (agents, position) in [("4", 0), ("1,4", 1)] {
-        let line = format!("sweep --tasks 8 --latency 30s -n {agents} -r 3 --set diagnosis.runs=0 --format json");
-        let headline = &brooks(&line).run().json()["summary"]["headline"];
-
-        assert!(headline[position].as_str().is_some_and(|text| text.contains("tokens per run")), "{headline}");
-    }
-}
-
-#[test]
 fn the_csv_of_an_edited_workflow_starts_with_the_usual_figures() {
     let folder = TempDir::new().unwrap();
     let write = |input: u32| {

@@ -41,7 +41,7 @@ fn whole_json_starts_with_the_answer_and_its_summary_agrees() {
     assert!(keys.windows(3).any(|keys| keys == ["headline", "chosen", "advice"]), "{keys:?}");
     assert_eq!(document["chosen"], document["answer"]["chosen"]);
     assert_eq!(document["summary"]["headline"][0], "Use 5 agents.");
-    assert!(document["summary"]["headline"][1].as_str().unwrap().starts_with("The advised team "));
+    assert!(!document["summary"]["headline"].to_string().contains("tokens"), "the job states no tokens");
     let stated = brooks(&format!("{FIVE_SLOTS} -n 1,4,8 --format json")).run().json();
     assert_eq!(stated["summary"]["headline"][0], "Use 8 agents.");
 }

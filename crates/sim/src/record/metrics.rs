@@ -481,15 +481,6 @@ metrics![
     },
 ];
 
-/// The number of leading [`METRICS`] whose columns stand together inside an output table. Programs rely on the
-/// positions of columns, so the columns of all further metrics are appended at the end of the table.
-pub const INNER_METRICS: usize = 49;
-
-/// Returns true for a column of an appended metric, such as `escalated_tasks.mean`.
-pub fn is_appended(column: &str) -> bool {
-    METRICS[INNER_METRICS..].iter().any(|metric| column.split('.').next() == Some(metric.name))
-}
-
 fn seconds(milliseconds: u32) -> f64 {
     f64::from(milliseconds) / 1e3
 }

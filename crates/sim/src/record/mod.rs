@@ -37,7 +37,7 @@ pub(crate) use flight::described_label;
 pub use flight::message_label;
 pub use incident::{ALL_INCIDENTS, INCIDENTS, Incident, IncidentCounts, IncidentKind, IncidentRow};
 pub use log::Log;
-pub use metrics::{INNER_METRICS, MAKESPAN_KEY, is_appended};
+pub use metrics::MAKESPAN_KEY;
 pub use metrics::{METRICS, Metric, Metrics};
 pub use observer::Observer;
 pub use outage::NetworkOutage;

@@ -63,18 +63,8 @@ impl WorkflowWording<'_> {
         bounded_cost(cost, &self.answer.bill)
     }
 
-    /// Returns the advice, or the reason why there is none, and what qualifies it. Programs read the advice from the
-    /// first line, so the warning of growing work comes second.
+    /// Returns any warnings, then the advice or the reason why there is none, and then what qualifies it.
     pub(super) fn headline(&self) -> Vec<String> {
-        let mut lines = self.shown_headline();
-        if pool_caveats::growing_work_warning(self.answer).as_ref() == lines.first() && lines.len() > 1 {
-            lines.swap(0, 1);
-        }
-        lines
-    }
-
-    /// Returns the same sentences in the order of the screen.
-    pub(super) fn shown_headline(&self) -> Vec<String> {
         let HeadlineParts { opening, current_state, caveats } = self.parts();
         [opening, current_state, caveats].concat()
     }

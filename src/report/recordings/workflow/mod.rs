@@ -88,11 +88,6 @@ impl WorkflowReport {
         self.wording().headline()
     }
 
-    /// Returns the headline in the order of the screen.
-    pub(crate) fn shown_headline(&self) -> Vec<String> {
-        self.wording().shown_headline()
-    }
-
     /// Returns the advice for the rows of one curve.
     pub(crate) fn advice(&self, curve: &[usize], advised: Option<usize>) -> String {
         self.wording().advice(curve, advised)

@@ -34,23 +34,13 @@ const MIN_RATIO_AS_FACTOR: f64 = 2.0;
 /// Returns the advice, its cost, how often each team wins, the axis that matters most, and the best team for scaled
 /// work. Last come a warning if more runs could change the advice, and the parameters of the advised architectures.
 pub(crate) fn headline(summary: &SweepSummary) -> Vec<String> {
-    headline_lines(summary, summary.states_tokens())
-}
-
-/// Like [`headline`], but gives the tokens even if the scenario states none, because programs find lines by position.
-pub(super) fn json_headline(summary: &SweepSummary) -> Vec<String> {
-    let shows_tokens = true;
-    headline_lines(summary, shows_tokens)
-}
-
-fn headline_lines(summary: &SweepSummary, shows_tokens: bool) -> Vec<String> {
     let Some(main) = summary.parts.first() else { return vec!["The sweep has no finished point.".to_owned()] };
     let mut lines = Vec::new();
 
     let general_advice = advice_for_varying_winners(main);
     let has_varying_winners = general_advice.is_some();
     lines.extend(general_advice.or_else(|| leader_advice(summary, main)));
-    if (main.best.has_prices || shows_tokens)
+    if (main.best.has_prices || summary.states_tokens())
         && let Some(cost) = cost(main)
     {
         lines.push(match cheaper_team_sentence(main) {

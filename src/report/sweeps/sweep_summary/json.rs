@@ -11,7 +11,7 @@ use crate::experiment::summary::laws::{LawRow, PredictionTest, SizeSpeedups, Val
 use crate::experiment::summary::ranking::{PricedTeam, TeamKind};
 use crate::experiment::summary::verdict::LawGroup;
 use crate::experiment::summary::{SweepSummary, WorkSummary};
-use crate::report::sweeps::sweep_summary::advice::json_headline;
+use crate::report::sweeps::sweep_summary::advice::headline;
 use crate::report::sweeps::sweep_summary::conclusion::conclusion;
 use crate::report::sweeps::sweep_summary::sentences::{serial_law, shape_name, yardstick};
 use crate::report::sweeps::sweep_summary::stacks::stacks_json;
@@ -43,7 +43,7 @@ fn loss_name(cause: &Cause) -> &'static str {
 
 /// Returns the value of the key `summary`.
 pub(crate) fn to_json(summary: &SweepSummary) -> Value {
-    json_with_words(summary, &json_headline(summary), conclusion(summary).as_deref())
+    json_with_words(summary, &headline(summary), conclusion(summary).as_deref())
 }
 
 /// Returns the value of the key `summary`, with the given headline and conclusion.

@@ -1,4 +1,5 @@
-//! The columns of sweeps of model 1, which recorded fewer figures than later models.
+//! The columns of sweeps of model 1, which recorded fewer figures than later models, and the metrics that other
+//! stored tables may lack.
 
 use crate::engine::Digest;
 use crate::experiment::time_shares::TimeShares;
@@ -43,6 +44,15 @@ pub fn lacks(column: &str) -> bool {
     matches!(column, "unfinished_tokens" | "unfinished_cost" | "share.service")
         || column.starts_with("share.waiting_")
         || (figures.any(|name| name == figure) && !METRIC_NAMES.contains(&figure))
+}
+
+/// The first row of [`METRICS`] that the tables of models 2 and 3 lack. New metrics are added at the end of that list.
+const FIRST_LATER_METRIC: &str = "quota_wait_s";
+
+/// Returns true for a column such as `escalated_tasks.mean`, whose metric a stored table of any model may lack.
+pub fn is_later_metric(column: &str) -> bool {
+    let figure = column.split('.').next().unwrap_or(column);
+    METRICS.iter().skip_while(|metric| metric.name != FIRST_LATER_METRIC).any(|metric| metric.name == figure)
 }
 
 /// Sets the two causes of waiting that model 1 recorded. The cause of the remaining wait is unknown.

@@ -19,7 +19,7 @@ use crate::experiment::sweep::model1;
 use crate::experiment::time_shares::TimeShares;
 use crate::experiment::{Laws, PointResult, Spend, SweepResult};
 use crate::problem::{Problem, Problems};
-use crate::record::{INCIDENTS, METRICS, TimeBudget, is_appended};
+use crate::record::{INCIDENTS, METRICS, TimeBudget};
 use crate::scaling::{Interval, Summary};
 use crate::table::csv_cell;
 
@@ -137,7 +137,7 @@ impl ColumnIndex {
             if let Some(position) = names.iter().position(|column| column == name) {
                 return position;
             }
-            let is_optional = is_appended(name)
+            let is_optional = model1::is_later_metric(name)
                 || PAIRING_COLUMNS.contains(&name)
                 || LOAD_COLUMNS.contains(&name)
                 || name == STEADY_COLUMN
