@@ -1,9 +1,10 @@
 //! Chooses the recorded reply for a request, by the rules of the file's format.
 
+use std::collections::BTreeSet;
+
 use super::file::{Matching, ReplyFile};
 use super::first_format;
 use super::mismatch::{Difference, Mismatch};
-use super::provider::RunConditions;
 use super::request::Request;
 use super::steps::chooser as by_step;
 use crate::recorder::{RehearsedSteps, ReplyMatch};
@@ -53,11 +54,11 @@ impl Chooser {
         }
     }
 
-    /// Swaps or repeats the replies of the steps that the conditions name, as far as the rules for borrowing allow.
-    pub(super) fn probing(mut self, conditions: &RunConditions) -> Chooser {
+    /// Swaps or repeats the replies of these steps, as far as the rules for borrowing allow.
+    pub(super) fn probing(mut self, swapped_steps: &BTreeSet<usize>, uniform_steps: &BTreeSet<usize>) -> Chooser {
         if let Chooser::Steps(chooser) = &mut self {
-            chooser.swap(&conditions.swapped_steps);
-            chooser.uniform_steps.clone_from(&conditions.uniform_steps);
+            chooser.swap(swapped_steps);
+            chooser.uniform_steps.clone_from(uniform_steps);
         }
         self
     }

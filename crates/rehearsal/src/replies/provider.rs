@@ -120,7 +120,8 @@ impl Provider {
     pub fn new(file: &ReplyFile, conditions: &RunConditions) -> Provider {
         let stated = file.header.limits.iter().map(|(model, limits)| (model.clone(), Limiter::per_minute(limits)));
         Provider {
-            chooser: Chooser::new(file, conditions.size, conditions.seed).probing(conditions),
+            chooser: Chooser::new(file, conditions.size, conditions.seed)
+                .probing(&conditions.swapped_steps, &conditions.uniform_steps),
             observer: Observer::new(file, conditions.size),
             recorded: file.replies.iter().flat_map(|reply| [reply.place.prompt, reply.exact]).collect(),
             typed: conditions.limits.clone().map(|typed| typed.0),
