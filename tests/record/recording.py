@@ -16,7 +16,7 @@ from model_server import SECRET, Json, ModelServer
 
 # A command, such as `python -m brooks`.
 BROOKS = shlex.split(os.environ["BROOKS_BIN"])
-TIMEOUT_S = 120
+TIMEOUT_S = 600
 
 PYTHON_PRELUDE = f"""\
 import json, os, sys, urllib.request

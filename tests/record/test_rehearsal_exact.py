@@ -103,6 +103,24 @@ def test_figures_do_not_depend_on_the_threads_of_brooks(rehearser, name):
     assert any(status == 429 for _, _, _, status, *_ in alone) == bool(limit)
 
 
+def test_sleep_that_the_kernel_has_interrupted_stays_exact(rehearser):
+    rehearser.record(rehearser.python("ask()"))
+    rehearser.set_call_times(10)
+    source = """
+        import subprocess, time
+        ask()
+        child = "import os, signal, time; time.sleep(1)"
+        child += "; os.kill(os.getppid(), signal.SIGSTOP); os.kill(os.getppid(), signal.SIGCONT)"
+        with subprocess.Popen([sys.executable, "-c", child]):
+            time.sleep(30)
+        ask()
+    """
+    result = rehearser.rehearse(rehearser.python(source), sizes="1")
+
+    assert all(row["exact"] for row in result.rows), result.stderr
+    assert span(result) == 50
+
+
 def test_hundreds_of_calls_at_once_are_exact(rehearser):
     command = rehearser.node("""
         const request = (agent) => JSON.stringify(body("gpt-4o-mini", {}, `Agent ${agent}`));

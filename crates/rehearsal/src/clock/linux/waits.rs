@@ -18,7 +18,7 @@ const ENDLESS_MILLISECONDS: i32 = 1_000_000_000;
 enum Call {
     /// `read`, `recvfrom`, `recvmsg` or `accept4`.
     Read,
-    /// `poll` or `ppoll`.
+    /// `poll` or `ppoll`. The kernel resumes an interrupted one as `restart_syscall`, even if no signal handler has run.
     Poll,
     /// `epoll_wait` or `epoll_pwait`.
     Epoll,
@@ -31,7 +31,7 @@ enum Call {
 fn call(number: i64) -> Call {
     match (std::env::consts::ARCH, number) {
         ("x86_64", 0 | 45 | 47 | 288) | ("aarch64", 63 | 207 | 212 | 242) => Call::Read,
-        ("x86_64", 7 | 271) | ("aarch64", 73) => Call::Poll,
+        ("x86_64", 7 | 219 | 271) | ("aarch64", 73 | 128) => Call::Poll,
         ("x86_64", 232 | 281) | ("aarch64", 22) => Call::Epoll,
         ("x86_64", 202) | ("aarch64", 98) => Call::Futex,
         ("x86_64", 61 | 247 | 130) | ("aarch64", 260 | 95 | 133) => Call::Child,
