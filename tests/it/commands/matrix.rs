@@ -21,7 +21,7 @@ fn has_word(source: &str, word: &str) -> bool {
 }
 
 /// Returns the flag of a line of help, if it asks for an output.
-fn output_flag(line: &str) -> Option<&str> {
+pub(crate) fn output_flag(line: &str) -> Option<&str> {
     let (usage, description) = line.trim_start().split_once("  ")?;
     let flag = usage.split([' ', ',']).next().filter(|flag| flag.starts_with('-') && *flag != "-h")?;
     let is_output = flag == "-o" || OUTPUT_VERBS.iter().any(|verb| description.trim_start().starts_with(verb));
@@ -30,13 +30,13 @@ fn output_flag(line: &str) -> Option<&str> {
 
 #[test]
 fn every_command_is_probed_with_each_of_its_outputs() {
-    // Another test keeps this page equal to the help.
+    // Another test keeps this page equal to the help, and lists every output flag under its own command.
     let reference = fs::read_to_string(root().join("docs/reference/commands.md")).unwrap();
     let scorer = scorer();
 
     let mut flags_seen = 0;
     let mut missing = Vec::new();
-    for section in reference.split("\n## ").skip(1) {
+    for section in reference.split("\n## ").skip(1).filter(|section| !section.starts_with("Shared options")) {
         let command = section.lines().next().unwrap();
         let probes: Vec<&str> =
             scorer.split("\ndef ").filter(|probe| command.split(' ').all(|word| has_word(probe, word))).collect();

@@ -7,6 +7,6 @@ mod doubts;
 mod figures;
 mod incidental_features;
 mod inputs_and_formats;
-mod matrix;
+pub(crate) mod matrix;
 mod notes;
 mod one_table;

@@ -60,7 +60,16 @@ fn scenario_keys() -> String {
             let _ = writeln!(text, "### `{here}`\n");
         }
         text.push_str("| key | expects | default | meaning |\n|---|---|---|---|\n");
+        let mut has_shared_row = false;
         for (path, key) in all.iter().filter(|(path, _)| part(path) == here) {
+            // Every assertion that takes an architecture takes the same long list, so they share one row.
+            let is_shared = here == "assert" && path.ends_with(".architecture");
+            if is_shared && has_shared_row {
+                continue;
+            }
+            has_shared_row |= is_shared;
+
+            let path = if is_shared { "assert[].*.architecture" } else { path.as_str() };
             let expects = cell(&key.expects.describe());
             let about = cell(key.about);
             let _ = writeln!(text, "| `{path}` | {expects} | {} | {about} |", default(key));
