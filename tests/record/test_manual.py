@@ -14,7 +14,7 @@ from recording import BROOKS, OFFLINE, TIMEOUT_S
 
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLES = ROOT / "docs/guide/examples"
-# Times vary with the machine, and costs and tokens with the order in which replies are borrowed.
+# Times include the start-up, which varies with the machine. Where runs are not exact, costs and tokens vary too.
 MEASURED = re.compile(r"\d+m \d+s|\d+\.\d+|\d+(?= k| %)")
 
 
@@ -49,14 +49,15 @@ def copy_team(folder):
     return folder
 
 
-@pytest.mark.parametrize("page", ["README.md", "docs/guide/ci.md"])
-def test_the_page_records_rehearses_and_fails_a_check(page, tmp_path, environment):
+@pytest.mark.parametrize("pages", [["README.md"], ["docs/guide/rehearse.md", "docs/guide/ci.md"]])
+def test_the_pages_record_rehearse_and_fail_a_check(pages, tmp_path, environment):
     # The rehearsals use the replies of the clone, as a reader without a model does.
     folder = copy_team(tmp_path / "clone")
     program = folder / "team.py"
 
+    text = "".join((ROOT / page).read_text() for page in pages)
     outputs = []
-    for language, block in re.findall(r"^```(\w+)\n(.*?)^```", (ROOT / page).read_text(), re.DOTALL | re.MULTILINE):
+    for language, block in re.findall(r"^```(\w+)\n(.*?)^```", text, re.DOTALL | re.MULTILINE):
         if language == "diff" and ("ThreadPoolExecutor" in block or "urlopen" in block):
             lines = block.splitlines(keepends=True)
             before, after = ("".join(line[1:] for line in lines if line[0] != other) for other in "+-")

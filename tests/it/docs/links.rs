@@ -72,14 +72,14 @@ fn manual_links_only_to_files_that_are_published_with_it() {
 }
 
 #[test]
-fn first_five_pages_of_the_guide_do_not_link_to_the_annex() {
+fn first_six_pages_of_the_guide_do_not_link_to_the_annex() {
     let annex = pages_of(&part_of_contents("Annex"));
     let guide = part_of_contents("Guide");
     let chapters: String = guide.split_inclusive('\n').filter(|line| line.starts_with("- ")).collect();
     let chapters = pages_of(&chapters);
-    assert_eq!(chapters.len(), 6);
+    assert_eq!(chapters.len(), 7);
 
-    for page in &chapters[..5] {
+    for page in &chapters[..6] {
         for (path, _) in links(&prose(page)) {
             let target = page.parent().expect("a folder").join(path).canonicalize().expect("a file");
             assert!(!annex.contains(&target), "{} links to {path}", page.display());
