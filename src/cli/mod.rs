@@ -36,7 +36,7 @@ use crate::cli::regressions::{baseline, check};
 use crate::cli::scaling::{fit, infer_p, merge, new, report, sweep};
 use crate::cli::teaching::{anomalies, explain, explore, lesson, list, run};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
-use crate::cli::terminal::{arguments, console, interrupt};
+use crate::cli::terminal::{arguments, console};
 use crate::problem::Note;
 
 pub use bindings::{mapped_runs, replayed};
@@ -60,7 +60,7 @@ pub fn main_with(arguments: Vec<std::ffi::OsString>) -> u8 {
 
 fn execute() -> u8 {
     #[cfg(target_os = "linux")]
-    interrupt::respect_nohup();
+    terminal::interrupt::respect_nohup();
 
     let (cli, matches, notes) = match parse() {
         Ok(parsed) => parsed,

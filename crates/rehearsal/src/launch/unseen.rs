@@ -15,6 +15,7 @@ const MODEL_ADDRESS: &str = "[^ ]*(/completions|/embeddings|/(v1|openai)/(messag
     |/api/(chat|generate|embed)|enerateContent|awPredict)/?([?][^ ]*)? ";
 
 /// Makes a command and its children report such commands. A rehearsal also refuses to start them.
+#[cfg_attr(not(unix), expect(clippy::unnecessary_wraps, reason = "only the scripts of Unix can fail"))]
 pub(super) fn watch(command: &mut Command, hook_folder: &Path) -> IoResult<()> {
     let request = format!("(curl|wget) (.* )?({SENDS_DATA}.* {MODEL_ADDRESS}|{MODEL_ADDRESS}(.* )?{SENDS_DATA})");
     command.env("BROOKS_UNSEEN", format!("^({AGENT}|{request})")).env("BROOKS_HARMLESS", HARMLESS);
