@@ -205,6 +205,10 @@ pub(crate) mod tests {
             }
 
             assert!(!tag.contains('<') && tag.matches('"').count().is_multiple_of(2), "{tag}");
+            if tag.starts_with("script ") {
+                // The content of a script is not markup.
+                rest = &rest[rest.find("</script>").expect("every script ends")..];
+            }
             let name = tag.trim_start_matches('/').split([' ', '/']).next().unwrap_or_default();
             if tag.starts_with('/') {
                 assert_eq!(open_tags.pop(), Some(name), "{tag}");

@@ -208,7 +208,7 @@ test('markup in names stays text, on the page and in the command', async () => {
     assert.equal(await text(page, 'where'), `Origin ${MARKUP} 2`);
     assert.ok((await text(page, 'curve-name')).includes(MARKUP));
     assert.equal(await page.locator('img').count(), 0);
-    assert.equal(await page.locator('script').count(), 2);
+    assert.equal(await page.locator('script').count(), 3);
 
     rerun(await text(page, 'command'), 'markup-again');
     const saved = readFileSync(join(folder, 'markup-again', 'points.csv'), 'utf8').trim().split('\n').slice(1);

@@ -1,5 +1,7 @@
 //! Pictures of one run or one workload.
 
+pub(crate) mod call_lanes;
+pub(crate) mod call_timeline;
 mod critical_path;
 mod lane_paint;
 mod lanes;

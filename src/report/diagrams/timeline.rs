@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use crate::engine::Time;
 use crate::problem::plural;
 use crate::record::{Ending, Entry, Facts, LaneSubject, Log, Step};
 use crate::report::diagrams::critical_path;
@@ -15,11 +16,12 @@ use crate::report::render::chart::style::STYLE;
 use crate::report::render::chart::svg::{self, Svg, cut};
 use crate::report::render::html;
 use crate::report::wording::terms::Terms;
+use crate::team::AgentId;
 
 /// How much wider the heading is than ordinary text.
 const TITLE_SCALE: f64 = 1.4;
 /// Room for the last label of the time axis.
-const OVERHANG: f64 = 14.0;
+pub(super) const OVERHANG: f64 = 14.0;
 /// With more agents than this, the lanes are drawn at half the height.
 const MOST_TALL_LANES: usize = 24;
 /// The distance between two tall lanes, and between two short ones.
@@ -28,24 +30,24 @@ const SHORT_PITCH: f64 = 12.0;
 /// Space between the names of the agents and their lanes.
 const NAME_GAP: f64 = 10.0;
 /// Room for the time axis below the lanes.
-const AXIS_HEIGHT: f64 = 46.0;
+pub(super) const AXIS_HEIGHT: f64 = 46.0;
 
 /// The size of a timeline.
-struct Format {
+pub(super) struct Format {
     /// Width of the lanes, beside the names.
-    lanes_width: f64,
-    margin: f64,
+    pub(super) lanes_width: f64,
+    pub(super) margin: f64,
     /// The maximum number of columns in an agent's name.
     name_columns: usize,
     /// False for a narrow timeline, because the page around it already has the same heading.
     has_heading: bool,
-    palette: Palette,
+    pub(super) palette: Palette,
 }
 
-const WIDE: Format =
+pub(super) const WIDE: Format =
     Format { lanes_width: 820.0, margin: 16.0, name_columns: 22, has_heading: true, palette: Palette { name: "w" } };
 /// Fits a phone without being scaled down.
-const NARROW: Format =
+pub(super) const NARROW: Format =
     Format { lanes_width: 275.0, margin: 2.0, name_columns: 9, has_heading: false, palette: Palette { name: "n" } };
 
 /// Returns an SVG of the run, under a title such as `paper-p09, self_claim`.
@@ -137,7 +139,7 @@ fn draw(heading: Heading<'_>, run: &DrawnRun<'_>, terms: Terms, format: &Format)
     area.draw(&mut svg, run, &names);
     draw_barriers(&mut svg, run.log, &area, bottom);
     if let Some(steps) = &path {
-        draw_critical_path(&mut svg, &area, steps);
+        draw_critical_path(&mut svg, &area, steps.iter().map(|step| (step.agent, step.start, step.end)));
     }
     draw_marks(&mut svg, run, &area, &legend);
     if legend.has(Meaning::Crash) || legend.has(Meaning::ProviderOutage) {
@@ -221,13 +223,13 @@ fn draw_marks(svg: &mut Svg, run: &DrawnRun<'_>, area: &LaneArea, legend: &Legen
     }
 }
 
-/// Outlines the steps of the critical path and joins them.
-fn draw_critical_path(svg: &mut Svg, area: &LaneArea, steps: &[&Step]) {
+/// Outlines the steps of the critical path and joins them. Each has a lane, a start and an end.
+pub(super) fn draw_critical_path(svg: &mut Svg, area: &LaneArea, steps: impl Iterator<Item = (AgentId, Time, Time)>) {
     let mut outline = String::new();
-    for step in steps {
-        let (y, height) = area.lane(step.agent);
-        let from = area.x(step.start);
-        let to = area.x(step.end);
+    for (lane, start, end) in steps {
+        let (y, height) = area.lane(lane);
+        let from = area.x(start);
+        let to = area.x(end);
         let middle = y + height / 2.0;
 
         if !outline.is_empty() {
@@ -241,9 +243,7 @@ fn draw_critical_path(svg: &mut Svg, area: &LaneArea, steps: &[&Step]) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::engine::Time;
     use crate::record::{Service, TimeSplit, Wait, WaitCause, fixture};
-    use crate::team::AgentId;
 
     #[test]
     fn timeline_is_well_formed_and_small() {

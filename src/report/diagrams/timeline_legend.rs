@@ -11,7 +11,7 @@ use crate::report::wording::time_uses::{SERVICE, UNKNOWN, of_cause};
 /// Distance between two lines.
 const PITCH: f64 = 20.0;
 /// Width of a sample with the gap after it.
-const SAMPLE: f64 = 17.0;
+pub(super) const SAMPLE: f64 = 17.0;
 /// Gap between two entries.
 const GAP: f64 = 20.0;
 
@@ -113,6 +113,24 @@ fn has_wait(runs: &[&DrawnRun<'_>], cause: WaitCause) -> bool {
     runs.iter().any(|run| run.lanes.lanes.iter().flatten().any(|span| span.cause == Some(cause)))
 }
 
+/// Arranges entries with these names in lines between `left` and `right`. Returns the left edge of each, and its distance
+/// from the first line.
+pub(super) fn arrange(names: &[String], left: f64, right: f64) -> Vec<(f64, f64)> {
+    let mut places = Vec::new();
+    let mut x = left;
+    let mut y = 0.0;
+    for name in names {
+        let width = SAMPLE + svg::width(name);
+        if x > left && x + width > right {
+            x = left;
+            y += PITCH;
+        }
+        places.push((x, y));
+        x += width + GAP;
+    }
+    places
+}
+
 /// An entry of the legend, with its position.
 struct LegendEntry {
     meaning: Meaning,
@@ -130,19 +148,9 @@ pub(super) struct Legend {
 impl Legend {
     /// Arranges the entries in lines between `left` and `right`.
     pub(super) fn new(meanings: Vec<Meaning>, left: f64, right: f64) -> Legend {
-        let mut entries = Vec::new();
-        let mut x = left;
-        let mut y = 0.0;
-        for meaning in meanings {
-            let width = SAMPLE + svg::width(&meaning.name());
-            if x > left && x + width > right {
-                x = left;
-                y += PITCH;
-            }
-            entries.push(LegendEntry { meaning, x, y });
-            x += width + GAP;
-        }
-        Legend { entries }
+        let names: Vec<String> = meanings.iter().map(|meaning| meaning.name()).collect();
+        let entries = meanings.into_iter().zip(arrange(&names, left, right));
+        Legend { entries: entries.map(|(meaning, (x, y))| LegendEntry { meaning, x, y }).collect() }
     }
 
     pub(super) fn has(&self, meaning: Meaning) -> bool {

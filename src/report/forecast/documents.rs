@@ -7,7 +7,7 @@ use crate::prediction::forecast::{Forecast, TeamForecast};
 use crate::report::diagrams::task_graph;
 use crate::report::diagrams::timeline::{Heading, Timeline};
 use crate::report::document::{Detail, Document, Report};
-use crate::report::forecast::figures::{full_table, grid_data, panel_charts};
+use crate::report::forecast::figures::{full_table, grid_data, mark_missed_limits, panel_charts, time_and_cost};
 use crate::report::forecast::reason::headline;
 use crate::report::forecast::words::findings;
 use crate::report::render::number;
@@ -51,7 +51,10 @@ pub fn to_text(forecast: &Forecast, all_teams: bool, color: bool) -> String {
 }
 
 fn document(forecast: &Forecast, detail: Detail) -> Document {
-    let points = grid_data(forecast, detail.is_verbose);
+    let mut points = grid_data(forecast, detail.is_verbose);
+    if detail.is_page() {
+        mark_missed_limits(forecast, &mut points.marks);
+    }
     let mut legend = points.legend("advised");
     legend.push(format!(
         "Means of {} runs, by which teams are compared.",
@@ -82,7 +85,9 @@ fn document(forecast: &Forecast, detail: Detail) -> Document {
 }
 
 fn add_pictures(page: &mut Document, forecast: &Forecast) {
-    if !forecast.is_plain_chain() {
+    if !forecast.is_plain_chain() && forecast.goal.budget.is_some() {
+        page.figure("Time and cost", &time_and_cost(forecast).to_html());
+    } else if !forecast.is_plain_chain() {
         for chart in panel_charts(forecast) {
             page.figure(&chart.title, &chart.to_html());
         }

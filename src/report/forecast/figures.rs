@@ -42,6 +42,19 @@ pub(super) fn grid_data(forecast: &Forecast, with_spread: bool) -> GridData<'_> 
     GridData { sweep: &forecast.rows.sweep, terms: Terms { time: forecast.time, ..Terms::default() }, columns, marks }
 }
 
+/// Marks the rows without another mark whose p90 is over the deadline, or whose mean cost is over the budget.
+pub(super) fn mark_missed_limits(forecast: &Forecast, marks: &mut [PointMark]) {
+    let rows = marks.iter_mut().zip(&forecast.rows.teams);
+    for (mark, &index) in rows.filter(|(mark, _)| **mark == PointMark::None) {
+        let team = &forecast.teams()[index];
+        if forecast.goal.deadline.is_some_and(|deadline| team.judged().p90 > deadline) {
+            *mark = PointMark::Late;
+        } else if team.cost.zip(forecast.goal.budget).is_some_and(|(cost, budget)| cost.mean > budget) {
+            *mark = PointMark::OverBudget;
+        }
+    }
+}
+
 /// Returns the mean time and cost of all teams, laid out as in a sweep. If `all` is true, the table also has the
 /// medians and the p90 of the time. A `*` marks the advised team.
 pub fn short_table(forecast: &Forecast, all: bool) -> Table {
@@ -96,14 +109,26 @@ pub fn charts(forecast: &Forecast) -> Vec<String> {
 
 /// Builds the charts of the time and of the cost. A chart without values is empty.
 pub(super) fn panel_charts(forecast: &Forecast) -> [PanelChart; 2] {
-    let time = chart(forecast, "Time", ChartAxis::time(time_name(forecast.time)), |team| Some(team.judged()));
+    panels(forecast).map(ChartPanel::alone)
+}
+
+/// Builds one chart of both the time and the cost, so that a page opens with the budget in view.
+pub(super) fn time_and_cost(forecast: &Forecast) -> PanelChart {
+    let panels = panels(forecast).into_iter().filter(|panel| panel.marks().next().is_some());
+    PanelChart { panels: panels.collect(), ..PanelChart::default() }
+}
+
+fn panels(forecast: &Forecast) -> [ChartPanel; 2] {
+    let mut time = panel(forecast, "Time", ChartAxis::time(time_name(forecast.time)), |team| Some(team.judged()));
     let dollars = ChartAxis::new("cost", |dollars| format!("${}", number::plain(dollars)));
-    let cost = chart(forecast, "Cost", dollars, |team| team.cost);
+    let mut cost = panel(forecast, "Cost", dollars, |team| team.cost);
+    time.add_limit("deadline", forecast.goal.deadline);
+    cost.add_limit("budget", forecast.goal.budget);
     [time, cost]
 }
 
 /// Draws the median of `figure` over the team size, with one line per architecture.
-fn chart(forecast: &Forecast, title: &str, y: ChartAxis, figure: fn(&TeamForecast) -> Option<Outlook>) -> PanelChart {
+fn panel(forecast: &Forecast, title: &str, y: ChartAxis, figure: fn(&TeamForecast) -> Option<Outlook>) -> ChartPanel {
     let mut lines = Vec::new();
     for (index, setup) in TeamForecast::architectures(forecast.teams()).into_iter().enumerate() {
         let teams = forecast.teams().iter().filter(|team| team.agents == 1 || team.architecture == setup);
@@ -124,13 +149,12 @@ fn chart(forecast: &Forecast, title: &str, y: ChartAxis, figure: fn(&TeamForecas
         lines.push(ChartLine::series(setup, style::for_architecture(setup), Stroke::Solid, marks));
     }
 
-    let panel = ChartPanel {
+    ChartPanel {
         title: title.to_owned(),
         subtitle: "medians; ring: the advice; bar: 8 in 10 of its jobs".to_owned(),
         x: ChartAxis::chosen("agents, a lead included", AxisUnit::Whole),
         y,
         lines,
         ..ChartPanel::default()
-    };
-    panel.alone()
+    }
 }

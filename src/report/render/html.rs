@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use crate::report::render::chart::style::STYLE as CHART;
-use crate::report::render::script::PageScript;
+use crate::report::render::script::{self, PageScript};
 use crate::report::render::table::{Align, Column, Table};
 use crate::report::render::xml::escaped;
 
@@ -28,6 +28,8 @@ th,td{padding:.2em .25em;white-space:normal}td.n{white-space:nowrap}}a{color:inh
 
 /// The header, the cards and the type of a whole page.
 const FRAME: &str = include_str!("page.css");
+/// The script that every page with a chart has.
+const SAVE_CHARTS: &str = include_str!("save_charts.js");
 
 /// Every page starts with this text, which ends inside its security policy.
 pub(crate) const PAGE_START: &str = "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\"/>\
@@ -39,14 +41,24 @@ pub(crate) fn style() -> String {
     format!("{STYLE}{CHART}")
 }
 
-/// Returns a page of this title. It loads nothing, and runs no script but the given one.
+/// Returns a page of this title. It loads nothing, and runs no script but the given one and that for saving charts.
 pub(crate) fn page(title: &str, body: &str, script: Option<&PageScript>) -> String {
     let title = escaped(title);
-    let (policy, further_style, scripts) =
-        script.map_or(("", "", ""), |script| (script.policy.as_str(), script.style, script.elements.as_str()));
+    let (further_style, scripts) = script.map_or(("", ""), |script| (script.style, script.elements.as_str()));
+
+    let mut sources: Vec<String> = script.iter().map(|script| script.source.clone()).collect();
+    let mut saving = String::new();
+    if script.is_some() || body.contains(" role=\"img\"") {
+        sources.push(script::source(SAVE_CHARTS));
+        saving = format!("<script type=\"module\" id=\"save-charts\">{SAVE_CHARTS}</script>");
+    }
+    // A chart becomes a PNG by way of an image with a data address.
+    let policy =
+        if sources.is_empty() { String::new() } else { format!("; img-src data:; script-src {}", sources.join(" ")) };
+
     format!(
         "{PAGE_START}{policy}\"/>\
-         <title>{title}</title><style>{}{FRAME}{further_style}</style></head>\n<body>\n{body}{scripts}</body>\n</html>\n",
+         <title>{title}</title>{saving}<style>{}{FRAME}{further_style}</style></head>\n<body>\n{body}{scripts}</body>\n</html>\n",
         style()
     )
 }
@@ -83,11 +95,25 @@ pub(crate) fn region(table: &Table, caption: &str, is_caption_visible: bool) -> 
     for row in table.rows() {
         text.push_str("<tr>");
         for (column, cell) in table.columns().iter().zip(row) {
-            let _ = write!(text, "<td{}>{}</td>", alignment_class(column), escaped(&cell.shown));
+            let _ = write!(text, "<td{}>{}</td>", cell_class(column), cell_content(column, &cell.shown));
         }
         text.push_str("</tr>\n");
     }
     text + "</tbody></table></div>\n"
+}
+
+/// Returns the text of a cell. The sign after a number, as in `6m 35s *`, is left out when the table is copied.
+fn cell_content(column: &Column, shown: &str) -> String {
+    match shown.rsplit_once(' ') {
+        Some((figure, sign @ ("*" | "+" | "!" | "$" | "?"))) if column.align == Align::Right => {
+            format!("{}<span class=\"sign\"> {sign}</span>", escaped(figure))
+        }
+        _ => escaped(shown),
+    }
+}
+
+fn cell_class(column: &Column) -> &'static str {
+    if column.key == "setting" { " class=\"command\"" } else { alignment_class(column) }
 }
 
 fn alignment_class(column: &Column) -> &'static str {

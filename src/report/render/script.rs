@@ -1,4 +1,4 @@
-//! The script of a page, with its data. The page's content security policy allows this script and no other.
+//! The script of a page, with its data. The page's content security policy allows each script by its hash.
 
 use std::fmt::Write as _;
 
@@ -10,8 +10,8 @@ use crate::problem::is_obeyed;
 /// The parts that a script adds to a page.
 #[derive(Clone, Debug)]
 pub(crate) struct PageScript {
-    /// The directive of the content security policy, after a semicolon.
-    pub(super) policy: String,
+    /// The script's source in the content security policy.
+    pub(super) source: String,
     /// Further rules for the style sheet.
     pub(super) style: &'static str,
     /// The elements at the end of the body.
@@ -23,13 +23,18 @@ impl PageScript {
     pub(crate) fn new(code: &str, style: &'static str, json: &str) -> PageScript {
         let json = escaped_json(json);
         PageScript {
-            policy: format!("; script-src 'sha256-{}'", BASE64_STANDARD.encode(Sha256::digest(code.as_bytes()))),
+            source: source(code),
             style,
             elements: format!(
                 "<script type=\"application/json\" id=\"sweep\">{json}</script>\n<script type=\"module\">{code}</script>\n"
             ),
         }
     }
+}
+
+/// Returns the source that allows this code in a content security policy.
+pub(super) fn source(code: &str) -> String {
+    format!("'sha256-{}'", BASE64_STANDARD.encode(Sha256::digest(code.as_bytes())))
 }
 
 /// Escapes the characters that could end a script element or disturb an editor. In compact JSON, they occur only in

@@ -446,14 +446,15 @@ pub(super) fn effect_json(mut object: Value, effect: &PairedEffect) -> Value {
 
 /// Draws what removing each cause would save, for a page: the time, and the cost.
 pub(crate) fn picture(diagnosis: &Diagnosis) -> Option<String> {
-    picture_with_steps(diagnosis, diagnosis.roles.iter().map(|(role, effect)| (role.to_string(), effect.time)))
+    picture_at(diagnosis, "", Vec::new())
 }
 
-/// Draws the [`picture`], given the share of the time that halving each of a workflow's `steps` saves.
-pub(crate) fn picture_with_steps(
-    diagnosis: &Diagnosis,
-    steps: impl Iterator<Item = (String, Interval)>,
-) -> Option<String> {
+/// Draws the [`picture`] at one point of a sweep, which the words `place` name below each title. `steps` has the share
+/// of the time that halving each step saves at that point. If it is empty, the shares of the diagnosis are drawn.
+pub(crate) fn picture_at(diagnosis: &Diagnosis, place: &str, mut steps: Vec<(String, Interval)>) -> Option<String> {
+    if steps.is_empty() {
+        steps.extend(diagnosis.roles.iter().map(|(role, effect)| (role.to_string(), effect.time)));
+    }
     let main_title = if diagnosis.goal() == RemedyGoal::Time { "Time saved" } else { "More runs that finish" };
     let cost = if diagnosis.has_prices { "Cost saved" } else { "Tokens saved" };
 
@@ -461,18 +462,19 @@ pub(crate) fn picture_with_steps(
     for (goal, title) in [(diagnosis.goal(), main_title), (RemedyGoal::Cost, cost)] {
         let shown = diagnosis.findings.iter().filter(|finding| finding.effect.improves(goal, NO_CHANGE));
         let effects = shown.map(|finding| (name(&finding.cause), finding.effect.on(goal)));
-        charts.extend(bars(&format!("{title} without each cause"), effects));
+        charts.extend(bars(&format!("{title} without each cause"), place, effects));
     }
-    charts.extend(bars("Time saved by halving each step", steps));
+    charts.extend(bars("Time saved by halving each step", place, steps.into_iter()));
     (!charts.is_empty()).then(|| format!("<div class=\"grid\">{charts}</div>"))
 }
 
 /// Draws a bar for each share. The effects of causes overlap, so the bars are never stacked.
-fn bars(title: &str, effects: impl Iterator<Item = (String, Interval)>) -> Option<String> {
+fn bars(title: &str, place: &str, effects: impl Iterator<Item = (String, Interval)>) -> Option<String> {
     let mut bars: Vec<ValueBar> = effects.map(|(name, value)| ValueBar::new(name, 0, value)).collect();
     bars.sort_by(|a, b| b.value.estimate.total_cmp(&a.value.estimate));
     bars.truncate(MOST_BARS);
-    let subtitle = "Each is a separate experiment, so the bars do not add up.".to_owned();
+    let point = if place.is_empty() { String::new() } else { format!("Simulated{place}. ") };
+    let subtitle = format!("{point}Each is a separate experiment, so the bars do not add up.");
     let is_small = bars.iter().all(|bar| bar.value.estimate.abs() < SMALL_BAR);
     let axis = ChartAxis::new("", if is_small { small_percent } else { number::percent });
     BarChart { title: title.to_owned(), subtitle, axis, bars, is_narrow: true }.to_svg(false)
@@ -491,7 +493,7 @@ mod tests {
     fn small_savings_have_an_axis_in_fractions_of_a_percent() {
         let saving = Interval { estimate: 0.008, half_width: 0.012 };
 
-        let svg = bars("Time saved", [("lookup".to_owned(), saving)].into_iter()).expect("a chart");
+        let svg = bars("Time saved", "", [("lookup".to_owned(), saving)].into_iter()).expect("a chart");
 
         assert!(svg.contains(">0.8 %<") && svg.contains(">1.5 %<") && !svg.contains("-0 %"), "{svg}");
     }

@@ -207,7 +207,8 @@ fn plan_and_forecast_html_show_critical_path_with_escaped_names() {
         let critical =
             page.rsplit("<g class=\"s1\">").next().and_then(|rest| rest.split("</svg>").next()).expect("a graph");
         assert!(critical.contains("&lt;script&gt;: #") && critical.contains(">null<") && !critical.contains("short"));
-        assert!(!page.contains("<script") && page.contains(">short<"));
+        let (_, body) = page.split_once("<body>").expect("a body");
+        assert!(!body.contains("<script") && body.contains(">short<"));
     }
 }
 

@@ -60,7 +60,8 @@ fn slow_a_hostile_name_cannot_inject_content_into_the_output() {
     for picture in ["run.svg", "out/curve.svg", "out/report.html"] {
         let text = std::fs::read_to_string(folder.path().join(picture)).expect("a picture");
         assert_harmless(&text, picture);
-        assert_eq!(text.matches("<script").count(), 2 * text.matches("id=\"explorer\"").count(), "{picture}");
+        // The explorer has its data and its code, and a third script saves its charts.
+        assert_eq!(text.matches("<script").count(), 3 * text.matches("id=\"explorer\"").count(), "{picture}");
     }
     // Errors are told with the names that are wrong.
     run(&format!("run {scenario} --set workload.tasks[2].depends_on=[\"\\e[2J\\n::error::x\"]")).exits(2);

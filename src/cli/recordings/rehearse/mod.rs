@@ -197,6 +197,11 @@ fn rehearse_to(console: &Console, args: &RehearseCommand, output: &mut Output<'_
         if console.format == Format::Json {
             console.print_document(None, &command(), json!({ "no_result": missing::to_json(&output.missing) }));
         }
+        if let Some(path) = &args.page.html
+            && !output.missing.is_empty()
+        {
+            console.write_html(path, missing::page(&output.missing))?;
+        }
     } else {
         let printed = print_series(console, args, &output.missing);
         if args.verify && failures.is_empty() {

@@ -49,7 +49,7 @@ pub(super) fn build(answer: &WorkflowSweep, sweep: &SweepAnswer<'_>, doubts: Vec
     advised.retain(|&row| !sweep.summary().is_open(row));
     let mut chart = match sweep.law_panel_chart() {
         Some(chart) => PanelChart { title: title_of_pool(answer, sweep, &advised).unwrap_or(chart.title), ..chart },
-        None => RequestTimes::new(answer)?.panel_chart(&advised)?,
+        None => RequestTimes::new(answer)?.panel_chart(&advised, sweep.summary().limits.deadline)?,
     };
     mark_recorded_concurrency(answer, &mut chart);
 
@@ -103,7 +103,7 @@ impl<'a> RequestTimes<'a> {
     }
 
     /// `advised` has the rows with the advised concurrency.
-    fn panel_chart(&self, advised: &[usize]) -> Option<PanelChart> {
+    fn panel_chart(&self, advised: &[usize], deadline: Option<f64>) -> Option<PanelChart> {
         let answer = self.answer;
         let ringed: Vec<usize> = match self.along {
             Along::Slots(_) => answer.slots.advice.iter().filter_map(|advice| advice.advised).collect(),
@@ -126,6 +126,8 @@ impl<'a> RequestTimes<'a> {
             _ => {}
         }
 
+        panel.add_limit("deadline", deadline);
+        caption.add(CaptionPriority::Main, (!panel.subtitle.is_empty()).then(|| conditions::sentence(&panel.subtitle)));
         caption.append(load::key(&curves, &panel));
         if panel.marks().any(|mark| mark.is_ringed) {
             caption.add(CaptionPriority::Main, [self.ring_sentence()]);

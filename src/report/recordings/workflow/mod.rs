@@ -348,11 +348,17 @@ impl WorkflowReport {
             document.figure(&heading, &chart);
         }
         if !steps::replaces_points_table(&self.answer) {
-            let title = if self.answer.pool().is_some() { "Time of the job" } else { CHART_TITLE };
+            let title = if sweep.law_panel_chart().is_some() {
+                "Speedup and the laws"
+            } else if self.answer.pool().is_some() {
+                "Time of the job"
+            } else {
+                CHART_TITLE
+            };
             document.main_figure(title, &self.panel_chart(sweep).map_or_default(|chart| chart.to_html()));
         }
 
-        document.figure("What takes the time", &self.causes_picture().unwrap_or_default());
+        document.figure("What each change would save", &self.causes_picture().unwrap_or_default());
     }
 
     /// Draws the causes of the time. If rows are judged by their p95, the picture needs at least one main cause.
@@ -361,13 +367,10 @@ impl WorkflowReport {
         if self.is_judged_by_p95() && diagnosis.main_causes().next().is_none() {
             return None;
         }
-        // The bars show the same figures as the table of changes to try.
-        let savings = suggestions::savings_of_halving(&self.answer);
-        if savings.is_empty() {
-            causes::picture(diagnosis)
-        } else {
-            causes::picture_with_steps(diagnosis, savings.into_iter())
-        }
+        // The bars show the figures of the table of changes to try, if that table is about the diagnosed row.
+        let is_same_row = self.answer.row_of_savings() == self.answer.focus_row();
+        let savings = if is_same_row { suggestions::savings_of_halving(&self.answer) } else { Vec::new() };
+        causes::picture_at(diagnosis, &load::diagnosed_point(&self.answer), savings)
     }
 
     pub(crate) fn columns(&self, decided: &SweepAnswer<'_>) -> Vec<Series> {

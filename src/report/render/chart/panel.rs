@@ -13,6 +13,8 @@ const MAX_RINGED_REACH: f64 = 8.0;
 const LABEL_REACH: f64 = 1.08;
 /// A shaded range gets at least this share of the spread of the values, which leaves room for its label.
 const MIN_SHADED_SHARE: f64 = 0.2;
+/// A limit extends the y axis up to this multiple of the highest value. A higher one would flatten the curves.
+pub(crate) const MAX_LIMIT_STRETCH: f64 = 3.0;
 
 /// One plot. Its y axis includes every line, unless it has a fixed range.
 #[derive(Default)]
@@ -53,6 +55,27 @@ impl ShadedRange {
 impl ChartPanel {
     pub(crate) fn marks(&self) -> impl Iterator<Item = &ChartMark> + Clone {
         self.lines.iter().flat_map(ChartLine::drawn_marks)
+    }
+
+    /// Draws a limit such as the deadline, if there is one, across the lines so far. A limit far above them is named
+    /// in the subtitle instead.
+    pub(crate) fn add_limit(&mut self, name: &str, limit: Option<f64>) {
+        let Some(limit) = limit else { return };
+        let Some(left) = self.marks().map(|mark| mark.x).reduce(f64::min) else { return };
+        let right = self.marks().map(|mark| mark.x).fold(left, f64::max);
+        let highest = self.marks().map(|mark| mark.y).fold(0.0, f64::max);
+
+        let value = (self.y.shown)(limit);
+        if limit > MAX_LIMIT_STRETCH * highest {
+            let separator = if self.subtitle.is_empty() { "" } else { "; " };
+            self.subtitle = format!("{}{separator}far below the {name} of {value}", self.subtitle);
+            return;
+        }
+
+        // At a single size, the line still needs a length.
+        let overhang = if right > left { 0.0 } else { linear_margin(left, right) };
+        let points = vec![(left - overhang, limit), (right + overhang, limit)];
+        self.lines.push(ChartLine::new(format!("{name} {value}"), Stroke::Limit, points));
     }
 
     /// Returns true if some interval is long enough to be drawn.

@@ -4,7 +4,7 @@ use super::axis::AxisRange;
 use super::caption::Caption;
 use super::labels;
 pub(crate) use super::line::{ChartLine, ChartMark, Stroke};
-pub(crate) use super::panel::{ChartBand, ChartPanel, ShadedRange};
+pub(crate) use super::panel::{ChartBand, ChartPanel, MAX_LIMIT_STRETCH, ShadedRange};
 use super::plot::{self, PanelFrame};
 use super::style::STYLE;
 use super::svg::Svg;

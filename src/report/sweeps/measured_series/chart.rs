@@ -5,7 +5,7 @@ use super::law_lines::shown_laws;
 use super::words::{self, Noun};
 use crate::engine::math::pow;
 use crate::experiment::summary::law_test::LawOutcome;
-use crate::prediction::series::{RowSource, SeriesAnswer, SeriesRow, SeriesSweep, WorkKind};
+use crate::prediction::series::{Budget, RowSource, SeriesAnswer, SeriesLimits, SeriesRow, SeriesSweep, WorkKind};
 use crate::problem::{listed, one_line};
 use crate::report::VERSION;
 use crate::report::render::chart::axis::{AxisUnit, ChartAxis};
@@ -17,7 +17,9 @@ use crate::report::render::number;
 /// The line segments of a law.
 const SEGMENTS: u32 = 40;
 /// The figure has this many curves at most, because more could not be told apart.
-const MAX_CURVES: usize = 8;
+const MAX_CURVES: usize = style::STYLES;
+/// With more curves than this, shades of blue look alike, so each curve gets a hue.
+const MAX_SHADED_CURVES: usize = 4;
 
 type Figure = fn(&SeriesRow) -> Option<f64>;
 
@@ -26,6 +28,9 @@ struct DrawnCurve<'a> {
     sweep: &'a SeriesSweep,
     label: String,
     style: usize,
+    /// Its index among several curves.
+    index: Option<usize>,
+    limits: SeriesLimits,
 }
 
 pub(super) fn chart(answer: &SeriesAnswer) -> PanelChart {
@@ -39,8 +44,12 @@ pub(super) fn chart(answer: &SeriesAnswer) -> PanelChart {
         time.lines.splice(0..0, law_line(only.sweep));
     }
 
+    time.add_limit("deadline", answer.limits.deadline);
+
     let mut rows = curves.iter().flat_map(|curve| &curve.sweep.rows);
-    let (mut spending, figure): (ChartPanel, Figure) = if rows.clone().all(|row| row.figures.cost.is_some()) {
+    let counts_tokens = matches!(answer.limits.budget, Some(Budget::Tokens(_)));
+    let shows_cost = !counts_tokens && rows.clone().all(|row| row.figures.cost.is_some());
+    let (mut spending, figure): (ChartPanel, Figure) = if shows_cost {
         (panel(answer, "Cost", ChartAxis::money("cost of a run")), |row| row.figures.cost)
     } else if rows.all(|row| row.figures.tokens().is_some()) {
         (panel(answer, "Tokens", ChartAxis::tokens("tokens of a run")), |row| row.figures.tokens())
@@ -50,6 +59,7 @@ pub(super) fn chart(answer: &SeriesAnswer) -> PanelChart {
     for curve in &curves {
         add_lines(&mut spending, curve, curves.len() == 1, figure);
     }
+    spending.add_limit("budget", answer.limits.budget.map(Budget::amount));
 
     let caption = caption(answer, &time);
     PanelChart { title: title(answer), panels: vec![time, spending], caption }
@@ -65,14 +75,21 @@ fn title(answer: &SeriesAnswer) -> String {
 fn drawn_curves(answer: &SeriesAnswer) -> Vec<DrawnCurve<'_>> {
     if let [only] = &answer.curves[..] {
         let label = if answer.is_rehearsed() { "rehearsed" } else { "recorded" };
-        return vec![DrawnCurve { sweep: only, label: label.to_owned(), style: 0 }];
+        return vec![DrawnCurve { sweep: only, label: label.to_owned(), style: 0, index: None, limits: answer.limits }];
     }
 
     let sweeps = &answer.curves[..answer.curves.len().min(MAX_CURVES)];
     let values: Vec<(&str, Vec<&str>)> =
         sweeps.iter().map(|sweep| ("", sweep.series.axes.0.values().map(String::as_str).collect())).collect();
-    let curves = sweeps.iter().zip(style::for_curves(&values));
-    curves.map(|(sweep, style)| DrawnCurve { sweep, label: sweep.series.axes.to_string(), style }).collect()
+    let styles =
+        if sweeps.len() > MAX_SHADED_CURVES { (0..sweeps.len()).collect() } else { style::for_curves(&values) };
+
+    let mut curves = Vec::new();
+    for (index, (sweep, style)) in sweeps.iter().zip(styles).enumerate() {
+        let label = sweep.series.axes.to_string();
+        curves.push(DrawnCurve { sweep, label, style, index: Some(index), limits: answer.limits });
+    }
+    curves
 }
 
 fn panel(answer: &SeriesAnswer, title: &str, y: ChartAxis) -> ChartPanel {
@@ -82,12 +99,13 @@ fn panel(answer: &SeriesAnswer, title: &str, y: ChartAxis) -> ChartPanel {
 
 /// Draws the estimates as hollow symbols, and then the measured sizes as a solid line.
 fn add_lines(panel: &mut ChartPanel, curve: &DrawnCurve<'_>, is_alone: bool, figure: Figure) {
-    let DrawnCurve { sweep, label, style } = curve;
+    let DrawnCurve { sweep, label, style, index, limits } = curve;
     let mark = |row: &SeriesRow| {
         let value = figure(row)?;
         let point = sweep.series.axes.appended_to(&Noun::new(sweep).counted(row.size));
         let title = format!("{point}: {}", (panel.y.shown)(words::rounded(row, value)));
-        Some(ChartMark { title, ..ChartMark::at((row.size.into(), value)) })
+        let is_pale = row.is_late(*limits) || row.is_over_budget(*limits);
+        Some(ChartMark { title, is_pale, ..ChartMark::at((row.size.into(), value)) })
     };
 
     let mut lines = Vec::new();
@@ -105,7 +123,8 @@ fn add_lines(panel: &mut ChartPanel, curve: &DrawnCurve<'_>, is_alone: bool, fig
     }
 
     let measured = sweep.rows.iter().filter(|row| row.measured.is_some());
-    lines.push(ChartLine::series(label, *style, Stroke::Solid, measured.filter_map(mark).collect()));
+    let line = ChartLine::series(label, *style, Stroke::Solid, measured.filter_map(mark).collect());
+    lines.push(ChartLine { curves: Vec::from_iter(*index), ..line });
     panel.lines.extend(lines);
 }
 
@@ -154,6 +173,9 @@ fn caption(answer: &SeriesAnswer, time: &ChartPanel) -> Caption {
     }
     if curves.iter().any(SeriesSweep::has_estimates) {
         sentences.push("Hollow symbols are estimates.".to_owned());
+    }
+    if time.marks().any(|mark| mark.is_pale) {
+        sentences.push("Pale symbols miss a limit.".to_owned());
     }
     if time.has_whiskers() {
         sentences.push("Whiskers span the repeated runs of a size.".to_owned());

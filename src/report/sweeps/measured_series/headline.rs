@@ -13,11 +13,21 @@ const MAX_CURVES: usize = 6;
 
 /// Returns the answer, followed by its doubts.
 pub(super) fn headline(answer: &SeriesAnswer) -> Vec<String> {
-    let mut lines: Vec<String> = answer.curves.iter().take(MAX_CURVES).map(|curve| first_line(answer, curve)).collect();
-    if answer.curves.len() > MAX_CURVES {
-        lines.push(format!("The table has {}.", plural(answer.curves.len() - MAX_CURVES, "more curve")));
+    [first_lines(answer, MAX_CURVES), reasons(answer)].concat()
+}
+
+/// Returns the advice on the first curves, and counts the others.
+pub(super) fn first_lines(answer: &SeriesAnswer, max_curves: usize) -> Vec<String> {
+    let mut lines: Vec<String> = answer.curves.iter().take(max_curves).map(|curve| first_line(answer, curve)).collect();
+    if answer.curves.len() > max_curves {
+        lines.push(format!("The table has {}.", plural(answer.curves.len() - max_curves, "more curve")));
     }
-    lines.extend(by_curve(answer, |curve| Some(reason(answer, curve)? + assumption(answer, curve))));
+    lines
+}
+
+/// Returns the reasons for the advice, followed by its doubts.
+pub(super) fn reasons(answer: &SeriesAnswer) -> Vec<String> {
+    let mut lines = by_curve(answer, |curve| Some(reason(answer, curve)? + assumption(answer, curve)));
     lines.extend(doubts(answer).iter().map(|doubt| doubt.text().to_owned()));
     lines
 }
@@ -43,6 +53,19 @@ pub(crate) fn first_line(answer: &SeriesAnswer, curve: &SeriesSweep) -> String {
         SizeChoice::Open => format!("Each agent adds work: {}.", two_sizes(curve)),
     };
     if curve.series.axes.is_empty() { line } else { format!("{}: {line}", curve.series.axes) }
+}
+
+/// Returns the time and the cost of one row, and says if it is advised or misses a limit.
+pub(super) fn describe_row(answer: &SeriesAnswer, curve: &SeriesSweep, row: &SeriesRow) -> String {
+    let verdict = match (row.is_late(answer.limits), row.is_over_budget(answer.limits)) {
+        _ if curve.advised_size() == Some(row.size) => " This size is advised.",
+        (true, true) => " It is late and over the budget.",
+        (true, false) => " It is late.",
+        (false, true) => " It is over the budget.",
+        (false, false) => "",
+    };
+    let place = curve.series.axes.appended_to(&format!("size {}", number::count(row.size.into())));
+    format!("At {place}, the program {}.{verdict}", time_and_cost(row, true))
 }
 
 fn at(curve: &SeriesSweep, size: u32) -> String {

@@ -19,6 +19,22 @@ pub(super) fn add_to(document: &mut Document, runs: &[MissingRun]) {
     }
 }
 
+/// Adds a section of a page, unless all runs have a result.
+pub(super) fn add_section(page: &mut Document, runs: &[MissingRun]) {
+    if !runs.is_empty() {
+        add_to(page.heading("Runs without a result"), runs);
+    }
+}
+
+/// Returns the page of a rehearsal in which no run has a result.
+#[cfg(feature = "cli")]
+pub(crate) fn page(runs: &[MissingRun]) -> Document {
+    let mut page = Document::titled("Rehearsal");
+    page.headline(["No run has a result."]);
+    add_section(&mut page, runs);
+    page
+}
+
 pub(crate) fn to_json(runs: &[MissingRun]) -> Value {
     runs.iter().map(|run| json!({ "agents": run.size, "axes": run.axes, "reason": run.reason })).collect()
 }

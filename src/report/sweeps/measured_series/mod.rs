@@ -6,6 +6,7 @@ pub(crate) mod data;
 pub(crate) mod headline;
 mod law_lines;
 pub(crate) mod missing;
+mod page;
 mod steps;
 mod table;
 mod words;
@@ -19,7 +20,6 @@ use crate::report::answer::{Advice, Audience, Frame};
 use crate::report::document::{Detail, Document};
 use crate::report::footer_without_seed;
 use crate::report::laws::fit::lines_of_study;
-use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::sweeps::rows::{Series, table_csv};
 
 /// The screen has the laws of this many curves at most.
@@ -66,18 +66,21 @@ impl Advice for SeriesAdvice {
         let answer = &self.answer;
         let shows_details = detail.is_verbose || detail.is_page();
         let mut document = Document::titled(words::title(answer));
-        document.wrapped_headline(self.headline()).gap();
-        if !detail.is_screen() {
-            missing::add_to(&mut document, &self.missing);
-        }
         if detail.is_page() {
-            // The page has the title of the figure as its headline.
-            let figure = PanelChart { title: String::new(), ..chart::chart(answer) };
-            document.main_figure("Time and cost", &figure.to_html()).heading("Sizes");
+            page::add_top(&mut document, answer, &self.missing);
+            document.heading("Sizes");
+            if answer.curves.len() > 1 {
+                document.list("", &headline::first_lines(answer, MAX_CURVES_IN_DETAIL));
+            }
+        } else {
+            document.wrapped_headline(self.headline()).gap();
+        }
+        if !detail.is_screen() && !detail.is_page() {
+            missing::add_to(&mut document, &self.missing);
         }
 
         table::add_to(&mut document, answer, shows_details);
-        steps::add_to(&mut document, answer, shows_details);
+        steps::add_to(&mut document, answer, detail);
         self.add_laws(&mut document, shows_details);
         let remarks = words::remarks(answer, detail, &self.files);
         if !remarks.is_empty() {
@@ -90,6 +93,10 @@ impl Advice for SeriesAdvice {
                 add_fit(&mut document, curve);
             }
             document.heading("Method").paragraphs(words::method(answer));
+        }
+        if detail.is_page() {
+            document.paragraphs([page::CHAIN_METHOD]);
+            missing::add_section(&mut document, &self.missing);
         }
         if !detail.is_screen() && !self.command.is_empty() {
             document.gap().footer(&footer_without_seed(&self.command));

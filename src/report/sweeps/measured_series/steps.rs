@@ -2,30 +2,53 @@
 
 use serde_json::{Value, json};
 
+use super::words::by_curve;
 use crate::prediction::series::{SeriesAnswer, SeriesSweep};
-use crate::report::document::{Document, TableFit};
+use crate::problem::plural;
+use crate::report::document::{Detail, Document, TableFit};
 use crate::report::recordings::program_steps::{self, MAX_ROWS};
 use crate::report::sweeps::rows::Series;
 use crate::report::wording::conditions::sentence;
 
-/// A page and `--verbose` have a table for this many of the largest sizes.
+/// `--verbose` has a table for this many of the largest sizes.
 const MAX_SIZES_IN_DETAIL: usize = 8;
+/// The screen has the steps of this many curves, and `--verbose` of the larger number.
+const MAX_CURVES: usize = 3;
+const MAX_CURVES_IN_DETAIL: usize = 24;
 
-/// Adds the steps of the first curve at its largest size, and the steps that have changed on any curve.
-pub(super) fn add_to(document: &mut Document, answer: &SeriesAnswer, shows_details: bool) {
-    let series = &answer.first().series;
-    let (size_count, max_rows) = if shows_details { (MAX_SIZES_IN_DETAIL, usize::MAX) } else { (1, MAX_ROWS) };
-    for size in &series.sizes()[series.sizes().len().saturating_sub(size_count)..] {
-        if let Some(table) = program_steps::table(&size.steps, max_rows) {
-            let caption = series.axes.appended_to(&format!("Steps at size {}", size.size)) + ":";
-            document.gap().captioned_table(&caption, table, TableFit::Wrap);
-        }
+/// Adds the steps of each curve at its largest size, and says which steps grow fastest or have changed. A page has
+/// the tables beside its timelines instead.
+pub(super) fn add_to(document: &mut Document, answer: &SeriesAnswer, detail: Detail) {
+    if !detail.is_page() {
+        add_tables(document, answer, detail.is_verbose);
     }
 
-    let mut sentences = Vec::from_iter(series.fastest_step().as_ref().map(program_steps::describe_growth));
+    let mut sentences =
+        by_curve(answer, |curve| curve.series.fastest_step().as_ref().map(program_steps::describe_growth));
     sentences.extend(changes(answer));
     if !sentences.is_empty() {
         document.gap().paragraphs(sentences);
+    }
+}
+
+fn add_tables(document: &mut Document, answer: &SeriesAnswer, is_verbose: bool) {
+    let max_curves = if is_verbose { MAX_CURVES_IN_DETAIL } else { MAX_CURVES };
+    let size_count = if is_verbose { MAX_SIZES_IN_DETAIL } else { 1 };
+    let max_rows = if is_verbose { usize::MAX } else { MAX_ROWS };
+
+    let mut has_table = false;
+    for SeriesSweep { series, .. } in answer.curves.iter().take(max_curves) {
+        for size in &series.sizes()[series.sizes().len().saturating_sub(size_count)..] {
+            let Some(table) = program_steps::table(&size.steps, max_rows) else { continue };
+            let caption = series.axes.appended_to(&format!("Steps at size {}", size.size)) + ":";
+            document.gap().captioned_table(&caption, table, TableFit::Wrap);
+            has_table = true;
+        }
+    }
+
+    if has_table && answer.curves.len() > max_curves {
+        let others = plural(answer.curves.len() - max_curves, "more curve");
+        document.table_note(&format!("Not shown: the steps of {others}; --html and --format csv have all."));
     }
 }
 

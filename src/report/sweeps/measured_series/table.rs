@@ -1,7 +1,9 @@
 //! The table of a series for people.
 
 use super::words::{self, Noun, describe_range, measured_sizes, rounded};
-use crate::prediction::series::{MeasuredSize, RowSource, SeriesAnswer, SeriesRow, SeriesSweep, WorkKind};
+use crate::prediction::series::{
+    MeasuredSize, RowSource, SeriesAnswer, SeriesLimits, SeriesRow, SeriesSweep, WorkKind,
+};
 use crate::problem::{one_line, plural};
 use crate::report::document::{Document, TableFit};
 use crate::report::render::number;
@@ -54,6 +56,7 @@ fn table(answer: &SeriesAnswer, shows_details: bool) -> Table {
         Column::number("span", "span of calls"),
         Column::number("speedup", "speedup"),
         Column::number("cost", "cost"),
+        Column::text("missed", ""),
         Column::number("calls", "calls"),
         Column::number("tokens", "tokens"),
         Column::number("failed", "failed"),
@@ -82,6 +85,7 @@ fn table(answer: &SeriesAnswer, shows_details: bool) -> Table {
                 Cell::shown(Some(rounded(row, row.figures.span_seconds)), number::seconds),
                 Cell::shown(curve.speedup(row).map(|speedup| rounded(row, speedup)), show_speedup),
                 Cell::shown(row.figures.cost.map(|cost| rounded(row, cost)), number::money),
+                Cell::text(missed_limits(row, answer.limits)),
                 Cell::number(row.figures.calls, calls(row)),
                 Cell::shown(row.figures.tokens().map(|tokens| rounded(row, tokens)), number::tokens),
             ]);
@@ -96,7 +100,7 @@ fn table(answer: &SeriesAnswer, shows_details: bool) -> Table {
         "span" => shows_details && sizes.clone().any(|size| size.figures.outside_seconds > 0.0),
         "failed" => sizes.clone().any(|size| size.failed_calls() > 0.0),
         "runs" => shared_run_count(answer).is_none(),
-        "cost_range" if !shows_details => false,
+        "cost_range" | "missed" if !shows_details => false,
         "borrowed" => shows_details && answer.is_rehearsed(),
         "clock" => answer.is_rehearsed() && (shows_details || shared_clock(answer).is_none()),
         "exact" => answer.is_rehearsed() && (shows_details || shared_exactness(answer).is_none()),
@@ -110,6 +114,15 @@ fn remark(curve: &SeriesSweep, row: &SeriesRow) -> &'static str {
         RowSource::Estimated => "estimated",
         _ if curve.advised_size() == Some(row.size) => "advised",
         _ => "",
+    }
+}
+
+fn missed_limits(row: &SeriesRow, limits: SeriesLimits) -> &'static str {
+    match (row.is_late(limits), row.is_over_budget(limits)) {
+        (true, true) => "late, over budget",
+        (true, false) => "late",
+        (false, true) => "over budget",
+        (false, false) => "",
     }
 }
 

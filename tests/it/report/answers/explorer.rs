@@ -134,7 +134,8 @@ fn sweeps_without_curves_of_jobs_get_a_table_of_points_instead() {
         "sweep hello -a self_claim --axis error_rate=0..0.3 --design lhs:6 -r 2",
     ] {
         let page = page(command);
-        assert!(!page.contains("<script") && page.contains("<h2>Points</h2>"), "{command}");
+        let (_, body) = page.split_once("<body>").expect("a body");
+        assert!(!body.contains("<script") && body.contains("<h2>Points</h2>"), "{command}");
     }
 }
 

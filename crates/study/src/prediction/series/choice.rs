@@ -4,7 +4,7 @@ use crate::experiment::advice::{AdviceGoal, Candidate, choose};
 use crate::prediction::series::measured::{MeasuredSeries, MeasuredSize, SizeFigures, WorkKind};
 
 /// A deadline holds for this share of the runs, as in any sweep.
-const PUNCTUAL_SHARE: f64 = 0.95;
+pub(super) const PUNCTUAL_SHARE: f64 = 0.95;
 
 /// The limits that the advised size must meet.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]

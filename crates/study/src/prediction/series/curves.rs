@@ -24,6 +24,8 @@ pub struct SeriesCurves {
 pub struct SeriesAnswer {
     /// In the order of the recording. There is at least one.
     pub curves: Vec<SeriesSweep>,
+    /// The calls of each curve.
+    pub runs: Arc<[Series]>,
     /// The names of the axes other than the size.
     pub axes: Vec<String>,
     pub limits: SeriesLimits,
@@ -95,7 +97,7 @@ impl SeriesCurves {
         }
         let axes: BTreeSet<&String> = self.curves.iter().flat_map(|series| series.axes.0.keys()).collect();
         let axes = axes.into_iter().cloned().collect();
-        Ok(SeriesAnswer { curves, axes, limits, priced_model: self.priced_model.clone() })
+        Ok(SeriesAnswer { curves, runs: Arc::clone(&self.runs), axes, limits, priced_model: self.priced_model.clone() })
     }
 
     fn check_budget(&self, budget: Budget) -> Result<(), Problems> {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::experiment::advice::AdviceGoal;
-use crate::prediction::series::choice::{SeriesLimits, SizeChoice};
+use crate::prediction::series::choice::{PUNCTUAL_SHARE, SeriesLimits, SizeChoice};
 use crate::prediction::series::estimate::{self, CallShape};
 use crate::prediction::series::laws::SeriesLaws;
 use crate::prediction::series::measured::{MeasuredSeries, MeasuredSize, SizeFigures, WorkKind, have_similar_calls};
@@ -26,6 +26,18 @@ pub struct SeriesRow {
     pub figures: SizeFigures,
     /// `None` for an estimate.
     pub measured: Option<MeasuredSize>,
+}
+
+impl SeriesRow {
+    /// Returns true if too many runs take longer than the deadline.
+    pub fn is_late(&self, limits: SeriesLimits) -> bool {
+        let seconds = self.measured.as_ref().map_or(self.figures.seconds(), |size| size.seconds_within(PUNCTUAL_SHARE));
+        limits.deadline.is_some_and(|deadline| seconds > deadline)
+    }
+
+    pub fn is_over_budget(&self, limits: SeriesLimits) -> bool {
+        limits.budget.is_some_and(|budget| budget.spending(&self.figures).is_some_and(|spent| spent > budget.amount()))
+    }
 }
 
 /// A reason to distrust the figures of a series.

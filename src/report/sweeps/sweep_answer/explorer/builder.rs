@@ -15,6 +15,7 @@ use crate::report::sweeps::sweep_answer::explorer::data::{
     AxisValue, ChartSteps, ConditionAxis, ExplorerData, Metric, Start, Step, Team, position,
 };
 use crate::report::sweeps::sweep_answer::explorer::grid::{ConditionRows, Grid, Levels};
+use crate::report::sweeps::sweep_answer::explorer::limits::MeasureLimit;
 use crate::report::sweeps::sweep_answer::explorer::rerun::RerunCommand;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::verdict_table::proviso;
@@ -37,7 +38,8 @@ pub(super) struct Builder<'a> {
     /// True if some row is marked as advised.
     pub(super) has_advice: bool,
     /// The mark of each row in the table of the screen. A row without a rival has none.
-    marks: Vec<PointMark>,
+    pub(super) marks: Vec<PointMark>,
+    pub(super) limits: Vec<MeasureLimit>,
     /// The advised rows, each with true if more runs cannot change the choice.
     advised: BTreeMap<usize, bool>,
     /// For an axis of conditions and a value on it, the short name of that value.
@@ -66,10 +68,12 @@ impl<'a> Builder<'a> {
             value_names.extend(values.map(|value| (axis, value)).zip(distinct_names(view, levels)));
         }
 
+        let values = PointColumns::new(view, points.columns);
         Some(Builder {
             answer,
             grid,
-            values: PointColumns::new(view, points.columns),
+            limits: MeasureLimit::all(view, &values),
+            values,
             has_advice: points.marks.contains(&PointMark::Advised),
             marks: points.marks,
             workflow_advice,
@@ -99,6 +103,7 @@ impl<'a> Builder<'a> {
             start: Start { at: self.typical_condition(), metric: self.first_measure() },
             overview,
             conditions,
+            limits: self.limits.iter().map(MeasureLimit::to_data).collect(),
             laws_note: self.basis.map_or_default(proviso).to_owned(),
             points_note: [
                 logged_load::pale_points(self.answer.summary()),
@@ -114,6 +119,10 @@ impl<'a> Builder<'a> {
 
     pub(super) fn view(&self) -> &'a SweepView<'a> {
         &self.answer.view
+    }
+
+    pub(super) fn limit_on(&self, measure: &Measure) -> Option<&MeasureLimit> {
+        self.limits.iter().find(|limit| limit.key == measure.key)
     }
 
     pub(super) fn is_scaled(&self, condition: &ConditionRows) -> bool {
@@ -250,14 +259,15 @@ impl<'a> Builder<'a> {
         })
     }
 
-    /// Returns the index of the measure that the chart shows first: what the scenario asks about, or else the speedup
-    /// if it compares the curves, or else the time.
+    /// Returns the index of the measure that the chart shows first: what the scenario asks about, or else one with a
+    /// limit, or else the speedup if it compares the curves, or else the time.
     pub(super) fn first_measure(&self) -> usize {
         let view = self.view();
         let asked = if view.has_extra_metric() { "metric" } else { view.metric.as_str() };
         let usual = if view.is_along_agents() && !self.has_different_baselines() { SPEEDUP } else { TIME };
         let index_of = |key: &str| self.values.measures.iter().position(|measure| measure.key == key);
-        index_of(&view.metric).or(index_of(asked)).or(index_of(usual)).or(index_of(TIME)).unwrap_or(0)
+        let limited = self.limits.first().and_then(|limit| index_of(limit.key));
+        index_of(&view.metric).or(index_of(asked)).or(limited).or(index_of(usual)).or(index_of(TIME)).unwrap_or(0)
     }
 
     /// Returns the condition of the curve that represents the sweep, or else the middle of each axis.

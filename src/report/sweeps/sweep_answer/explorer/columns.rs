@@ -1,7 +1,7 @@
 //! The metrics of each point: the columns of the screen's table, and those of them that the chart can show.
 
 use crate::report::render::chart::axis::{AxisRange, ChartAxis};
-use crate::report::render::chart::panel_chart::ChartLine;
+use crate::report::render::chart::panel_chart::{ChartLine, MAX_LIMIT_STRETCH};
 use crate::report::render::chart::scaling::range_with_guides;
 use crate::report::render::number;
 use crate::report::sweeps::point_grid::{ColumnRole, GridColumn, speedup_format};
@@ -65,10 +65,12 @@ impl Measure {
         Some([(mean - half_width).max(0.0), mean + half_width])
     }
 
-    /// Returns the range of a chart that shows some rows beside the `guides`.
-    pub(super) fn range(&self, rows: &[usize], guides: &[&ChartLine], is_x_log: bool) -> AxisRange {
-        let means: Vec<f64> = rows.iter().filter_map(|&row| self.means[row]).collect();
-        range_with_guides(&self.axis, &means, guides, is_x_log)
+    /// Returns the range of a chart that shows some rows beside the `guides` and a `limit`.
+    pub(super) fn range(&self, rows: &[usize], guides: &[&ChartLine], limit: Option<f64>, is_x_log: bool) -> AxisRange {
+        let mut values: Vec<f64> = rows.iter().filter_map(|&row| self.means[row]).collect();
+        let highest = values.iter().copied().fold(0.0, f64::max);
+        values.extend(limit.filter(|&limit| limit <= MAX_LIMIT_STRETCH * highest));
+        range_with_guides(&self.axis, &values, guides, is_x_log)
     }
 }
 

@@ -11,6 +11,7 @@ use crate::report::sweeps::sweep_answer::explorer::columns::{Measure, SPEEDUP, S
 use crate::report::sweeps::sweep_answer::explorer::data::{Condition, Curve, Position, Scale, Spark, position};
 use crate::report::sweeps::sweep_answer::explorer::grid::ConditionRows;
 use crate::report::sweeps::sweep_answer::explorer::laws::CurveLaws;
+use crate::report::sweeps::sweep_answer::explorer::limits::missed_limit;
 use crate::report::sweeps::sweep_answer::headline;
 use crate::report::sweeps::sweep_summary::serial_law;
 use crate::report::sweeps::verdict_table::{self, prediction_error, share_of_law};
@@ -128,13 +129,13 @@ impl Builder<'_> {
 
         let ticks = measure.axis.labelled_ticks(range).into_iter();
         let ticks = ticks.map(|(value, label)| (position(range.share(value)), label)).collect();
-        Scale { title: title + scale_note(range), ticks }
+        Scale { title: title + scale_note(range), ticks, limit: self.limit_on(measure).map(|limit| limit.line(range)) }
     }
 
     fn range(&self, measure: &Measure, condition: &ConditionRows, laws: &[CurveLaws]) -> AxisRange {
         let laws = if measure.key == SPEEDUP { laws } else { &[] };
         let guides = laws.iter().flat_map(|curve| &curve.lines).collect::<Vec<_>>();
-        measure.range(&condition.rows, &guides, self.grid.range.is_log)
+        measure.range(&condition.rows, &guides, self.limit_on(measure).map(|limit| limit.value), self.grid.range.is_log)
     }
 
     fn laws(&self, curve: &[Option<usize>]) -> CurveLaws {
@@ -195,6 +196,7 @@ impl Builder<'_> {
             beyond: (0..rows.len())
                 .filter(|&step| rows[step].is_some_and(|row| self.view().sweep.rows[row].is_extrapolated == Some(true)))
                 .collect(),
+            misses: (0..rows.len()).filter_map(|step| Some((step, missed_limit(self.marks[rows[step]?])?))).collect(),
             guides,
             verdicts: self.verdict_cells(verdict),
             lines,

@@ -2,6 +2,8 @@
 
 export type Point = [x: number, y: number];
 
+export type LimitKind = 'late' | 'over-budget';
+
 export interface Option {
   id: string;
   label: string;
@@ -15,6 +17,7 @@ export interface Data {
   start: { at: number[]; metric: number };
   overview: Overview | null;
   conditions: Condition[];
+  limits: { kind: LimitKind; remark: string; legend: string }[];
   lawsNote: string;
   pointsNote: string;
   rerun: { title: string; command: string; note: string } | null;
@@ -38,7 +41,7 @@ export interface Condition {
   team: number;
   advised: [team: number, step: number][];
   flag: string;
-  scales: { title: string; ticks: [y: number, label: string][] }[];
+  scales: { title: string; ticks: [y: number, label: string][]; limit: [y: number, label: string] | null }[];
   options: string;
   heads: string[];
   verdictHeads: string[];
@@ -53,6 +56,7 @@ export interface Curve {
   rows: string[][];
   unfinished: number[];
   beyond: number[];
+  misses: [step: number, kind: LimitKind][];
   guides: Guide[];
   verdicts: string[];
   lines: [label: string, text: string][];

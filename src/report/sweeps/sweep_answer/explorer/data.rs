@@ -20,6 +20,8 @@ pub(super) struct ExplorerData {
     /// `None` if there is only one condition.
     pub(super) overview: Option<Overview>,
     pub(super) conditions: Vec<Condition>,
+    /// The deadline and the budget, as far as there are any.
+    pub(super) limits: Vec<Limit>,
     pub(super) laws_note: String,
     pub(super) points_note: String,
     pub(super) rerun: Option<Rerun>,
@@ -80,6 +82,22 @@ pub(super) struct Metric {
     pub(super) column: usize,
     pub(super) has_laws: bool,
     pub(super) note: String,
+}
+
+#[derive(Serialize)]
+pub(super) struct Limit {
+    pub(super) kind: LimitKind,
+    /// The remark on a row that misses it.
+    pub(super) remark: &'static str,
+    /// The entry of the legend for such rows.
+    pub(super) legend: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum LimitKind {
+    Late,
+    OverBudget,
 }
 
 /// The selection if the address has none.
@@ -156,6 +174,8 @@ pub(super) struct Spark {
 pub(super) struct Scale {
     pub(super) title: String,
     pub(super) ticks: Vec<(Position, String)>,
+    /// The height and the label of the limit on this metric.
+    pub(super) limit: Option<(Position, String)>,
 }
 
 #[derive(Serialize)]
@@ -169,6 +189,8 @@ pub(super) struct Curve {
     pub(super) unfinished: Vec<usize>,
     /// The steps whose team is larger than the load in the log of its profile.
     pub(super) beyond: Vec<usize>,
+    /// The steps that miss a limit.
+    pub(super) misses: Vec<(usize, LimitKind)>,
     pub(super) guides: Vec<Guide>,
     pub(super) verdicts: Vec<String>,
     /// The sentences on the laws and the bottleneck, each after its label.

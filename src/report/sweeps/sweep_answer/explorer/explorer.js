@@ -330,6 +330,29 @@ function drawCurve(plot, curve) {
     isChosen && svg('path', { class: 'interval', d: pathThrough(plot, outline) }), line, marks);
 }
 
+/** Shades the steps at which the chosen curve misses a limit. A strip reaches halfway to the neighbouring steps. */
+function drawMisses(/** @type {Plot} */ { left, right, top, bottom, steps }) {
+  const places = steps.filter((_, step) => hasStep(step));
+  return chosenCurve().misses.map(([step, kind]) => {
+    const x = item(steps, step);
+    const before = places.findLast((place) => place < x);
+    const after = places.find((place) => place > x);
+    const from = before === undefined ? left : (before + x) / 2;
+    const to = after === undefined ? right + 8 : (x + after) / 2;
+    return svg('path', { class: kind, d: `M${from} ${top}H${to}V${bottom}H${from}z` });
+  });
+}
+
+/** Draws the deadline or the budget, if it limits the shown metric. */
+function drawLimit(/** @type {Plot} */ { left, right, y }) {
+  const { limit } = item(chosenCondition().scales, state.metric);
+  if (!limit) return null;
+  const [position, label] = limit;
+  return svg('g', { id: 'limit' },
+    svg('path', { class: 'limit', d: `M${left} ${y(position)}H${right}` }),
+    svg('text', { class: 'limit-name end', x: right, y: y(position) - 6 }, label));
+}
+
 function drawAdvice(/** @type {Plot} */ plot) {
   const { advised, curves, flag } = chosenCondition();
   return advised.map(([team, step]) => {
@@ -388,6 +411,17 @@ function drawLabels(/** @type {Plot} */ plot) {
   return parts;
 }
 
+/**
+ * The samples of the legend that are not lines.
+ * @type {Record<string, string>}
+ */
+const SAMPLES = {
+  ring: 'M5 6a5 5 0 1 0 10 0a5 5 0 1 0 -10 0z',
+  prediction: 'M10 0l6 6-6 6-6-6z',
+  late: 'M4 0h12v12H4z',
+  'over-budget': 'M4 0h12v12H4z',
+};
+
 function drawChart() {
   const plot = measurePlot();
   const { curves, advised } = chosenCondition();
@@ -395,19 +429,23 @@ function drawChart() {
   const guides = shownGuides();
   fill(byId('plot'), { viewBox: `0 0 ${plot.width} ${plot.height}` });
   put('plot',
+    drawMisses(plot),
     drawAxes(plot),
     svg('path', { id: 'cursor', class: 'cursor' }),
     [...curves.filter((curve) => curve !== chosen), chosen].map((curve) => drawCurve(plot, curve)),
     guides.map((guide) => drawGuide(plot, guide)),
+    drawLimit(plot),
     drawAdvice(plot),
     plot.isWide && drawLabels(plot));
 
   /** @type {(kind: string, label: string) => Element} */
-  const entry = (kind, label) => html('span', {}, html('i', { class: kind }), label);
+  const entry = (kind, label) => html('span', {},
+    svg('svg', { width: 20, height: 12, viewBox: '0 0 20 12', 'aria-hidden': true }, svg('path', { class: kind, d: SAMPLES[kind] ?? 'M0 6h20' })), label);
   const { note } = item(data.metrics, state.metric);
   put('legend',
     guides.map(({ kind, label }) => (kind !== 'law' || !plot.isWide) && entry(kind, label)),
     advised.length > 0 && entry('ring', 'advised'),
+    data.limits.map(({ kind, legend }) => entry(kind, legend)),
     note && html('span', { class: 'whole' }, note));
   moveCursor(state.cursor);
 }
@@ -460,15 +498,18 @@ function onChartKey(/** @type {KeyboardEvent} */ event) {
  * Builds a table without its empty columns.
  * @param {string} corner
  * @param {string[]} heads
- * @param {{ name: Children, cells: string[], isMarked: boolean }[]} rows
+ * @param {{ name: Children, cells: string[], isMarked: boolean, remark?: string }[]} rows
  */
 function table(corner, heads, rows) {
   const isFilled = heads.map((_, column) => rows.some(({ cells }) => cells[column]));
   const filled = (/** @type {string[]} */ cells) => cells.filter((_, column) => isFilled[column]);
+  const hasRemarks = rows.some(({ remark }) => remark);
+  const columnHead = (/** @type {string} */ head) => html('th', { scope: 'col' }, head);
   return html('table', {},
-    html('thead', {}, html('tr', {}, [corner, ...filled(heads)].map((head) => html('th', { scope: 'col' }, head)))),
-    html('tbody', {}, rows.map(({ name, cells, isMarked }) => html('tr', { class: isMarked ? 'marked' : null },
-      html('th', { scope: 'row' }, name), filled(cells).map((cell) => html('td', {}, cell))))));
+    html('thead', {}, html('tr', {}, columnHead(corner), hasRemarks && html('td', {}), filled(heads).map(columnHead))),
+    html('tbody', {}, rows.map(({ name, cells, isMarked, remark }) => html('tr', { class: isMarked ? 'marked' : null },
+      html('th', { scope: 'row' }, name), hasRemarks && html('td', { class: 'remark' }, remark),
+      filled(cells).map((cell) => html('td', {}, cell))))));
 }
 
 function drawLaws() {
@@ -487,8 +528,9 @@ function drawPoints() {
   const chosen = chosenCurve();
   const rows = chosen.rows.map((cells, step) => {
     const isMarked = advised.some(([team, advisedStep]) => team === chosen.team && advisedStep === step);
-    const remarks = [isMarked && 'advised', chosen.beyond.includes(step) && 'beyond the log'].filter(Boolean).join(', ');
-    return { name: [item(data.x.values, step).label, remarks !== '' && html('em', {}, remarks)], cells, isMarked };
+    const missed = data.limits.find(({ kind }) => chosen.misses.some((miss) => miss[0] === step && miss[1] === kind));
+    const remarks = [isMarked && 'advised', missed?.remark, chosen.beyond.includes(step) && 'beyond the log'];
+    return { name: item(data.x.values, step).label, cells, isMarked, remark: remarks.filter(Boolean).join(', ') };
   });
   put('curve-name', teamName(chosen.team));
   put('curve-points', table(data.x.label, heads, rows.filter(({ cells }) => cells.length > 0)));

@@ -10,6 +10,7 @@ mod condition;
 mod data;
 mod grid;
 mod laws;
+mod limits;
 mod page;
 mod rerun;
 mod thinning;

@@ -8,7 +8,7 @@ use crate::report::sweeps::sweep_answer::explorer::builder::Builder;
 use crate::report::sweeps::verdict_table::VerdictTable;
 
 const MARKUP: &str = include_str!("explorer.html");
-const STYLE: &str = include_str!("explorer.css");
+const STYLE: &str = concat!(include_str!("../../../render/controls.css"), include_str!("explorer.css"));
 const SCRIPT: &str = include_str!("explorer.js");
 
 pub(crate) struct Explorer {

@@ -231,7 +231,7 @@ impl Builder<'_> {
         let ranges = [false, true].map(|is_scaled| {
             let conditions = self.grid.conditions.iter().filter(|condition| self.is_scaled(condition) == is_scaled);
             let rows: Vec<usize> = conditions.flat_map(|condition| condition.rows.iter().copied()).collect();
-            measure.range(&rows, &[], self.grid.range.is_log)
+            measure.range(&rows, &[], None, self.grid.range.is_log)
         });
 
         let mut sparks = Vec::new();
