@@ -1,7 +1,7 @@
-// Redraws the screenshots of the README: `node screenshot.js [explorer] [playground]`.
-// The explorer needs the CLI, and the playground needs its build.
+// Redraws the screenshots of the README: `node screenshot.js [explorer] [rehearsal] [playground]`.
+// The explorer and the rehearsal need the CLI, and the playground needs its build.
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -41,6 +41,22 @@ async function explorer(browser, path) {
   }
 }
 
+/** Draws the page of a rehearsal of the README's team, at a size that a rate limit holds back. */
+async function rehearsal(browser, path) {
+  const folder = mkdtempSync(join(tmpdir(), 'brooks-screenshot-'));
+  try {
+    for (const name of ['team.py', 'team.replies']) cpSync(new URL(`../docs/guide/examples/${name}`, import.meta.url), join(folder, name));
+    const options = ['-n', '2,4,8,16', '--rate-limit', 'none,10', '--deadline', '60s', '--budget', '0.25usd', '--html', 'team.html'];
+    execFileSync(binary, ['rehearse', 'team.replies', ...options, '--', 'python3', 'team.py', '{n}'], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
+
+    const page = await browser.newPage({ viewport: { width: 1020, height: 1400 }, deviceScaleFactor: 1.5, colorScheme: 'light' });
+    await page.goto(`${pathToFileURL(join(folder, 'team.html')).href}#agents=8&rate_limit=10`);
+    await saveDownTo(page, '#rows', path, 10);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
 /** Draws the race of the lesson on stragglers. */
 async function playground(browser, path) {
   const file = join(dist, 'brooks.html');
@@ -53,7 +69,7 @@ async function playground(browser, path) {
   await saveDownTo(page, '#team-b', path, 12);
 }
 
-const PICTURES = { explorer, playground };
+const PICTURES = { explorer, rehearsal, playground };
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PICTURES);
 const unknown = names.find((name) => !Object.hasOwn(PICTURES, name));
 if (unknown) throw new Error(`no picture is called ${unknown}; expected ${Object.keys(PICTURES).join(' or ')}`);
