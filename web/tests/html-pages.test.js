@@ -164,7 +164,7 @@ test('a size without a result is offered with its reason, also if no size has on
     assert.equal(await timeline(page).count(), 0);
   });
 
-  write('failed', ['rehearse', 'team.replies', '-n', '9', '-o', 'failed.jsonl', '--', 'python3', 'team.py', '{n}'], 1);
+  write('failed', ['rehearse', 'team.replies', '-n', '9', '--clock', 'virtual', '-o', 'failed.jsonl', '--', 'python3', 'team.py', '{n}'], 1);
   await visit('failed', async (page) => assert.match(await page.locator('body').innerText(), /No result at size 9.*the team is <too> large/s));
 });
 

@@ -32,6 +32,7 @@ fn page(report: &SweepReport<'_>) -> String {
     assert!(whole == render(), "the same bytes every time");
     let page =
         without_element(&without_element(&whole, "<style>", "</style>"), "<script type=\"module\">", "</script>");
+    let page = without_element(&page, "<script type=\"module\" id=\"save-charts\">", "</script>");
     assert_well_formed(&page);
 
     // The page loads nothing, and has no other script.
