@@ -107,7 +107,8 @@ impl RaceRuns {
         })
     }
 
-    /// Returns the replication that is closest to each team's median time and median waste, by rank.
+    /// Returns the replication that is closest to each team's median time and median waste, by rank. It is never
+    /// an exception to the tally.
     pub fn typical(&self) -> u64 {
         let is_stream = self.is_stream();
         let mut figures = Vec::new();
@@ -115,7 +116,15 @@ impl RaceRuns {
             figures.push(runs.iter().map(|run| judged_time(run, is_stream)).collect());
             figures.push(runs.iter().map(wasted_share).collect());
         }
-        most_central(&figures) as u64
+
+        let mut candidates: Vec<usize> = (0..self.count() as usize).collect();
+        if let Some(tally) = self.tally() {
+            candidates.retain(|&replication| {
+                let times = [0, 1].map(|team| judged_time(&self.runs[team][replication], is_stream));
+                !tally.is_exception(times)
+            });
+        }
+        most_central(&figures, &candidates) as u64
     }
 
     /// Returns the seconds by which a run of this race is ranked.
@@ -172,13 +181,12 @@ fn wasted_share(run: &Metrics) -> f64 {
     (budget.lost + budget.rework).as_us() as f64 / busy.as_us().max(1) as f64
 }
 
-/// Returns the replication that is closest to the median in all `figures` at once: the one whose largest distance from
+/// Returns the candidate that is closest to the median in all `figures` at once: the one whose largest distance from
 /// a median is smallest. Ties go to the first. Each of the `figures` has one value per replication.
-fn most_central(figures: &[Vec<f64>]) -> usize {
-    let replications = figures.first().map_or(0, Vec::len);
+fn most_central(figures: &[Vec<f64>], candidates: &[usize]) -> usize {
     let largest_distance =
         |replication: usize| figures.iter().map(|values| off_centre(values, values[replication])).max();
-    (0..replications).min_by_key(|&replication| largest_distance(replication)).unwrap_or_default()
+    candidates.iter().copied().min_by_key(|&replication| largest_distance(replication)).unwrap_or_default()
 }
 
 /// Returns how many more of the `values` are on one side of `value` than on the other. The median has 0.
@@ -196,12 +204,12 @@ mod tests {
     fn typical_run_is_near_the_median_of_every_team() {
         // Replication 2 is the first team's median, but the second team's worst.
         let times = [vec![1.0, 2.0, 3.0, 4.0, 5.0], vec![10.0, 30.0, 90.0, 50.0, 20.0]];
-        assert_eq!(most_central(&times), 1);
+        assert_eq!(most_central(&times, &[0, 1, 2, 3, 4]), 1);
     }
 
     #[test]
     fn the_typical_run_is_an_unfinished_one_if_most_runs_are_unfinished() {
         let never = f64::INFINITY;
-        assert_eq!(most_central(&[vec![1.0, never, never, never]]), 1);
+        assert_eq!(most_central(&[vec![1.0, never, never, never]], &[0, 1, 2, 3]), 1);
     }
 }

@@ -44,6 +44,12 @@ impl RaceTally {
         tally.leader = lead.map(|lead| usize::from(lead.estimate < 0.0));
         tally
     }
+
+    /// Returns true if a run with these times has a winner, although most runs are ties or the other team leads.
+    pub fn is_exception(&self, times: [f64; 2]) -> bool {
+        let Some(winner) = faster_of(times) else { return false };
+        self.is_tied || self.leader.is_some_and(|leader| leader != winner)
+    }
 }
 
 #[cfg(test)]

@@ -381,6 +381,19 @@ test('a tie is no exception if most runs are ties', async () => {
   assert.match(await text(page, 'luck'), /^No\. Of 60 runs, \d+ were ties\./);
 });
 
+test('the typical run is never an exception', async () => {
+  // Here the run that is nearest to the medians has a winner, although most runs are ties.
+  const { page } = await show(`${RACE}&a=architecture=preassigned&b=architecture=work_stealing&run-agents=3`);
+  await explained(page);
+  assert.match(await text(page, 'race-run'), /a typical one/);
+  assert.match(await text(page, 'luck'), /^No\. Of 60 runs/);
+
+  await show(`${RACE}&a=architecture=preassigned&b=architecture=work_stealing&run-agents=3&run=13`);
+  await explained(page);
+  assert.doesNotMatch(await text(page, 'race-run'), /typical/);
+  assert.match(await text(page, 'luck'), /^Yes: this run is an exception/);
+});
+
 test('a tie gets no reason, and no gap is "1.0 times"', async () => {
   const { page } = await show(`${RACE}&a=architecture=preassigned&b=architecture=work_stealing`);
   await explained(page);

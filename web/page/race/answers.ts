@@ -9,6 +9,8 @@ export interface Race {
   times: [number | null, number | null];
   /** The winner of that run. Null for a tie, or if neither team finished. */
   faster: number | null;
+  /** True if that winner goes against the tally. The typical run is never an exception. */
+  is_exception: boolean;
   /** Null beside a recording. */
   tally: Tally | null;
   /** True if tasks keep arriving. The teams are then judged by their response time. */

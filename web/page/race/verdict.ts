@@ -118,11 +118,12 @@ export function luck(race: Race): string {
 
   if (wins[0] + wins[1] === 0) return `Neither team was faster in any of ${plural(runs, 'run')}.${more}`;
   const others = `A was faster in ${wins[0]} and B in ${wins[1]}.${more}`;
-  if (tally.is_tied) return `${faster === null ? 'No.' : 'Yes: this run is an exception.'} Of ${plural(runs, 'run')}, ${ties} were ties. ${others}`;
+  const answer = race.is_exception ? 'Yes: this run is an exception.' : 'No.';
+  if (tally.is_tied) return `${answer} Of ${plural(runs, 'run')}, ${ties} were ties. ${others}`;
   if (faster === null && ties > 0) return `It may be. Of ${plural(runs, 'run')}, ${ties} ${ties === 1 ? 'was a tie' : 'were ties'}. ${others}`;
-  if (leader === null) return `It may be. Of ${plural(runs, 'run')}, ${others}`;
+  if (faster === null || leader === null) return `It may be. Of ${plural(runs, 'run')}, ${others}`;
   const share = wins[leader] === runs ? `all ${runs}` : `${wins[leader]} of ${runs}`;
-  return `${faster === leader ? 'No.' : 'Yes: this run is an exception.'} ${LETTERS[leader]} was faster in ${share} runs.${more}`;
+  return `${answer} ${LETTERS[leader]} was faster in ${share} runs.${more}`;
 }
 
 /** Compares what a request takes in each workflow. */

@@ -66,6 +66,7 @@ pub(crate) fn answer(question: &RaceQuestion, attached: &[u8]) -> Result<Value, 
         *time = runs.time_of(&shown_run);
     }
 
+    let tally = runs.tally();
     let scenario = common.scenario()?;
     let has_recording = sides.iter().any(|side| matches!(side, Side::Recorded(_)));
     let command = if question.sides.iter().any(|side| side.preset.is_some()) {
@@ -79,7 +80,8 @@ pub(crate) fn answer(question: &RaceQuestion, attached: &[u8]) -> Result<Value, 
         "typical": typical,
         "times": times,
         "faster": faster_of(times),
-        "tally": runs.tally(),
+        "is_exception": tally.as_ref().is_some_and(|tally| tally.is_exception(times)),
+        "tally": tally,
         "stream": runs.is_stream(),
         "agents": scenario.team.len(),
         "controls": controls::values(&common, &scenario),
