@@ -4,7 +4,6 @@ use brooks::internal::experiment::measured_curves;
 use brooks::internal::report::laws::fit_screen;
 use brooks::internal::scaling::study::StudyOptions;
 use brooks::internal::table::SourceFile;
-use brooks::internal::table::measurements::Columns;
 use serde_json::{Value, json};
 
 use crate::command::path_argument;
@@ -18,10 +17,9 @@ pub(crate) fn answer(table: &SourceFile, others: &[SourceFile]) -> Result<Value,
         seed: measured_curves::SEED,
         resamples: measured_curves::RESAMPLES,
     };
-    let fitted = measured_curves::fit_table(table, &Columns::default(), &options, false)?;
+    let command = format!("brooks fit {}", path_argument(&table.path));
+    let screen = fit_screen::to_json(table, &options, &command)?;
 
-    let mut screen = fit_screen::to_json(fitted, options.seed);
-    screen["command"] = format!("brooks fit {}", path_argument(&table.path)).into();
     let unused: Vec<&str> = others.iter().map(|file| file.path.as_str()).collect();
-    Ok(json!({ "plan": null, "input": table.path, "unused": unused, "graph": "", "screen": screen }))
+    Ok(json!({ "plan": null, "input": table.path, "unused": unused, "options": [], "graph": "", "screen": screen }))
 }

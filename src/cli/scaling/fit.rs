@@ -159,7 +159,7 @@ fn fit_table(
         return print_growth(console, args, &growth);
     }
 
-    if let Some(times) = find_two_times(&measured_table) {
+    if let Some(times) = TwoTimes::from_table(&measured_table) {
         return print_two_times(console, args, &measured_table, times);
     }
 
@@ -243,16 +243,6 @@ fn study_options(console: &Console, args: &FitArgs, laws: Vec<&'static Law>, cur
     StudyOptions { laws, judge_all: are_laws_named, seed: console.seed.unwrap_or(measured_curves::SEED), resamples }
 }
 
-/// Returns the two times of a table that holds only the time of one agent and the time of one team, if both are usable.
-fn find_two_times(table: &MeasuredTable) -> Option<TwoTimes> {
-    let (single_agent_time, team_time, team_size) = measured_curves::two_times_in(&table.measurements)?;
-    let times = TwoTimes { one: single_agent_time, team: team_time, n: team_size };
-    let are_times_valid = times.refusal().is_none();
-    // `void` holds the reason why the measurements at different sizes cannot be compared.
-    let are_sizes_comparable = table.contexts.iter().all(|context| context.void.is_none());
-    (are_times_valid && are_sizes_comparable).then_some(times)
-}
-
 /// Prints the serial fraction that follows from two times, which are too few to fit a law.
 fn print_two_times(console: &Console, args: &FitArgs, table: &MeasuredTable, times: TwoTimes) -> CommandResult {
     let size_column = &table.measurements.x;
@@ -264,7 +254,7 @@ fn print_two_times(console: &Console, args: &FitArgs, table: &MeasuredTable, tim
             console.tell(Note::warning("fit", warning));
         }
     }
-    if !args.law.is_empty() || args.robust {
+    if args.law != ["all"] || args.robust {
         console.note("--law and --robust have no effect, because two team sizes determine no law");
     }
     if !console.is_prose() {

@@ -6,12 +6,14 @@
 use serde_json::{Value, json};
 
 use crate::engine::ROUNDING_ERROR;
+use crate::experiment::measured_curves;
 use crate::report::document::{Detail, Document, Report, TableFit};
 use crate::report::laws::fit_verdict::VerdictWords;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::wording::conditions::sentence;
 use crate::scaling::{amdahl, karp_flatt};
+use crate::table::measurements::MeasuredTable;
 
 /// Measured times of one agent and of a team.
 #[derive(Clone, Copy, Debug)]
@@ -32,6 +34,16 @@ const MAX_SIZE_FACTOR: f64 = 4.0;
 const MIN_LARGEST_SIZE: f64 = 16.0;
 
 impl TwoTimes {
+    /// Returns the times of a table that holds only the time of one agent and the time of one team, if both are usable.
+    pub(crate) fn from_table(table: &MeasuredTable) -> Option<TwoTimes> {
+        let (single_agent_time, team_time, team_size) = measured_curves::two_times_in(&table.measurements)?;
+        let times = TwoTimes { one: single_agent_time, team: team_time, n: team_size };
+        let are_times_valid = times.refusal().is_none();
+        // `void` holds the reason why the measurements at different sizes cannot be compared.
+        let are_sizes_comparable = table.contexts.iter().all(|context| context.void.is_none());
+        (are_times_valid && are_sizes_comparable).then_some(times)
+    }
+
     /// Returns the speedup of the team.
     pub(crate) fn speedup(&self) -> f64 {
         self.one / self.team
