@@ -23,10 +23,18 @@ export type Question =
   | { ask: 'remedies'; race: RaceQuestion; side: number }
   | { ask: 'gap'; race: RaceQuestion }
   | { ask: 'stated'; setup: Setup; paths: string[] }
+  | { ask: 'saved'; run: Setup & Partial<RunChoice> & { crashes?: string[]; cuts?: string[] }; runs?: number }
   | { ask: 'job'; flags: Pair[]; settings: Pair[]; axes: Pair[]; is_first: boolean; is_narrow: boolean }
   | { ask: 'forecast'; files: [string, number][]; options: Record<string, string>; settings: Pair[]; axes: Pair[]; is_narrow: boolean }
   | ({ ask: 'curve'; runs?: number; replications?: number; is_first: boolean; is_narrow: boolean; details: boolean } & Setup)
-  | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean; events?: string[]; search: boolean; time_outs?: number; repeats_command: boolean } & RunChoice & Setup);
+  | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean; events?: string[]; search: boolean; time_outs?: number; repeats_command: boolean; invariant?: Invariant } & RunChoice & Setup);
+
+/** What the invariant of a lesson is about. */
+export interface Invariant {
+  versions: Experiment[];
+  /** True if the invariant is that the job can still finish. */
+  is_about_progress: boolean;
+}
 
 export interface RaceQuestion {
   setup: Setup;
@@ -46,6 +54,8 @@ export interface Mistake {
   line: number | null;
   /** The flag of a job, or the option of a forecast, that is wrong. */
   field?: string;
+  /** The path of the file that is wrong. */
+  file?: string;
   /** The kind of a problem in a file, as in the JSON of the command line. */
   code?: string;
   text: string;
@@ -154,6 +164,8 @@ export interface SweptFiles {
   plan: null;
   /** The file or folder that the answer is about. */
   input: string;
+  /** The options of a forecast that apply to this input too. */
+  options: string[];
   unused: string[];
   /** SVG, or empty. */
   graph: string;
@@ -169,6 +181,8 @@ export interface Forecast {
   assumptions: string[];
   warnings: string[];
   teams: Team[];
+  /** The deadline in seconds, and the budget in dollars. */
+  limits: { deadline: number | null; budget: number | null };
   table: Table;
   /** SVG. */
   graph: string;
@@ -220,6 +234,8 @@ export interface Run {
   /** What holds the team back, and the notes on the scenario. A run with chosen events has none. */
   remarks?: string[];
   completed: boolean;
+  /** True if the run has the protocol of the lesson whose invariant was asked about. */
+  has_invariant: boolean;
   /** The invariant that is broken. */
   fault: string | null;
   /** Attempts that lost their claim, and finished tasks that were overwritten. */
@@ -235,8 +251,8 @@ export interface Run {
   replication: number;
   digest?: string;
   command: string;
-  /** Present if the user is the adversary; see src/adversary.rs. */
-  guided?: { events: string[]; next: NextEvent[]; property: string | null; search: { found: boolean; verdict: string; assumed: string | null } | null };
+  /** Present if the user is the adversary; see src/adversary.rs. `can_finish` is null if it is unknown or was not asked. */
+  guided?: { events: string[]; next: NextEvent[]; property: string | null; can_finish: boolean | null; search: { found: boolean; verdict: string; assumed: string | null } | null };
 }
 
 export interface NextEvent {

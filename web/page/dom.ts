@@ -42,8 +42,8 @@ export function chip(text: string, remove: () => void): HTMLElement {
 }
 
 /** Lets the user save a file. */
-export function download(name: string, text: string): void {
-  const link = make('a', { download: name, href: URL.createObjectURL(new Blob([text])) });
+export function download(name: string, content: string | Blob): void {
+  const link = make('a', { download: name, href: URL.createObjectURL(new Blob([content])) });
   link.click();
   URL.revokeObjectURL(link.href);
 }

@@ -1,6 +1,8 @@
 // The parts of an answer that all views show in the same place.
 import type { Catalogue, Mistake, Table } from './answers';
+import { addSaveButtons } from './chart-files';
 import { byId, list, make } from './dom';
+import { drawTable } from './table';
 
 /** Rules for pictures in this page, after those of the simulator. */
 const MORE_STYLE = `
@@ -32,6 +34,7 @@ export function drawPicture(host: HTMLElement, html: string | null): void {
   const root = host.shadowRoot ?? host.attachShadow({ mode: 'open' });
   root.adoptedStyleSheets = [sheet];
   root.innerHTML = html ?? '';
+  addSaveButtons(root);
   // A wide picture scrolls before its text gets too small to read.
   const picture = host.classList.contains('scrolls') ? root.querySelector('svg') : null;
   if (picture) picture.style.minWidth = `${0.7 * picture.viewBox.baseVal.width}px`;
@@ -67,15 +70,6 @@ export function clear(question: string): void {
   showSummary({ question, advice: [], notes: [], command: '' });
   byId('main').dataset.result = 'none';
   changed = null;
-}
-
-export function drawTable({ columns, rows }: Table): HTMLElement {
-  const cells = (tag: 'th' | 'td', texts: string[]) =>
-    texts.map((text, index) => make(text ? tag : 'td', { className: columns[index]?.numeric ? 'number' : '' }, text));
-  const titles = columns.map(({ title }) => title);
-  const isAdvised = (row: string[]) => row[0]?.startsWith('*') || row.some((text) => text.endsWith(' *'));
-  const body = rows.map((row) => make('tr', { className: isAdvised(row) ? 'advised' : '' }, ...cells('td', row)));
-  return make('table', {}, make('thead', {}, make('tr', {}, ...cells('th', titles))), make('tbody', {}, ...body));
 }
 
 /** Shows errors beside their cause, and fades the last answer. Errors with a line lead to it in `editor`. */

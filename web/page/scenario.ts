@@ -1,8 +1,9 @@
 // The controls that the simulated views share: the choice of a scenario or lesson, and its file.
 import type { Mistake, Pair } from './answers';
-import { byId, chip, download, make } from './dom';
+import { byId, chip, make } from './dom';
 import type { Overrides } from './overrides';
 import { showErrors } from './results';
+import * as saving from './saving';
 import type { Session } from './session';
 import { type State, fresh } from './state';
 
@@ -42,7 +43,7 @@ export function connect(session: Session, overrides: Overrides, refresh: () => v
     session.state.seed = seed.value.trim() || undefined;
     refresh();
   };
-  byId('save').onclick = () => download('scenario.yaml', editor.value);
+  saving.connect(session, editor);
 }
 
 export function show(session: Session): void {

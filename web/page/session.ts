@@ -5,6 +5,7 @@ import * as focus from './focus';
 import { parse } from './lesson/command';
 import type { Simulator } from './simulator';
 import { type State, fresh, toLink } from './state';
+import { revealAdvised } from './table';
 
 export interface View {
   /** Resets the view for the state of another link. */
@@ -61,6 +62,8 @@ export class Session {
     if (!isCurrent()) return;
     focus.restore();
     byId('main').ariaBusy = 'false';
+    // The details of a first answer have no width until now.
+    revealAdvised();
   }
 
   saveLink(): void {

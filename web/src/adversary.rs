@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use crate::changes::Changes;
 use crate::command::command;
 use crate::failure::Failure;
+use crate::invariant;
 use crate::question::RunQuestion;
 use crate::scene::scene;
 
@@ -48,6 +49,8 @@ pub(crate) fn answer(
     let guided = GuidedRun::new(scenario, &events, &bounds.excluded)?;
     let run = LoggedRun::guided(scenario, &guided);
     let report = GuidedReport::new(&guided, &run);
+    let is_about_progress = question.invariant.as_ref().is_some_and(|lesson| lesson.is_about_progress);
+    let can_finish = if is_about_progress { invariant::can_finish(scenario, &events) } else { None };
     Ok(json!({
         "advice": [report.verdict()],
         "completed": guided.is_completed,
@@ -58,7 +61,7 @@ pub(crate) fn answer(
         "replication": 0,
         "command": command("explore", &question.setup, changes, &[option]),
         "guided": {
-            "events": events, "search": search,
+            "events": events, "search": search, "can_finish": can_finish,
             "property": guided.violation.as_ref().map(|violation| violation.property.name()),
             "next": guided.next.iter().filter(|event| event.is_expected).map(next_event).collect::<Value>(),
         },

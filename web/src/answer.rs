@@ -2,7 +2,7 @@
 
 use crate::failure::Failure;
 use crate::question::Question;
-use crate::{catalogue, curve, forecast, job, race, run, stated};
+use crate::{catalogue, curve, forecast, job, race, run, saved, stated};
 
 /// Answers a question, which is one line of JSON. The line may be followed by the files of a forecast or a race, or by
 /// the parts of a curve that other workers have run.
@@ -26,6 +26,7 @@ pub(crate) fn answer(message: &[u8]) -> Vec<u8> {
         Ok(Question::Gap { race }) => race::gap(&race, attached),
         Ok(Question::Remedies { race, side }) => race::remedies(&race, side, attached),
         Ok(Question::Stated { setup, paths }) => stated::answer(&setup, &paths),
+        Ok(Question::Saved { run, runs }) => saved::answer(&run, runs),
     };
     answer.unwrap_or_else(Failure::into_json).to_string().into_bytes()
 }

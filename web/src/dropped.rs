@@ -4,6 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use brooks::internal::commands::SortedFiles;
 use brooks::internal::problem::{Note, Problems, listed};
+use brooks::internal::report::render::shell::shell_word;
 use brooks::internal::table::SourceFile;
 use brooks::{Changes, Files, Job, ScenarioFile, no_files};
 use serde_json::{Value, json};
@@ -14,6 +15,11 @@ use crate::logs::Logs;
 use crate::progress;
 use crate::question::ForecastQuestion;
 use crate::screen::{option_words, screen, with_options};
+
+const DEADLINE: &str = "deadline";
+const BUDGET: &str = "budget";
+/// The options of the Forecast view that `brooks sweep` has too.
+const LIMITS: [&str; 2] = [DEADLINE, BUDGET];
 
 /// A job, and the dropped file or folder that it comes from.
 pub(crate) struct DroppedJob {
@@ -100,18 +106,40 @@ impl DroppedJob {
     pub(crate) fn answer(self, question: &ForecastQuestion) -> Result<Value, Failure> {
         let has_changes = !question.settings.is_empty() || !question.axes.is_empty();
         let changes = with_options(Changes::default(), &question.settings, &question.axes);
-        let job = if has_changes { self.job.with(&changes)? } else { self.job };
-        let answer = progress::sweep(&job, None)?;
+        let mut job = if has_changes { self.job.with(&changes)? } else { self.job };
 
         let mut words = vec!["brooks sweep".to_owned(), path_argument(&self.root)];
         words.extend(option_words(&question.settings, &question.axes));
+        if let Some(time) = question.options.get(DEADLINE) {
+            job = job.with_deadline(time).map_err(blame_limit)?;
+            words.push(format!("--{DEADLINE} {}", shell_word(time)));
+        }
+        if let Some(cost) = question.options.get(BUDGET) {
+            job = job.with_budget(cost).map_err(blame_limit)?;
+            words.push(format!("--{BUDGET} {}", shell_word(cost)));
+        }
+        let answer = progress::sweep(&job, None).map_err(blame_limit)?;
 
         let mut screen = screen(&answer, Vec::new(), question.is_narrow);
         screen["command"] = words.join(" ").into();
         screen["similar_job"] = json!(job.flags_of_similar_job());
         let graph = job.recorded_task_graph().unwrap_or_default();
-        Ok(json!({ "plan": null, "input": self.root, "unused": self.unused, "graph": graph, "screen": screen }))
+        Ok(json!({
+            "plan": null, "input": self.root, "unused": self.unused,
+            "options": LIMITS, "graph": graph, "screen": screen,
+        }))
     }
+}
+
+/// Attributes a problem with the deadline or the budget to its field.
+fn blame_limit(problems: Problems) -> Failure {
+    if let Some(problem) = problems.list().first()
+        && let Some(name) = problem.file.strip_prefix("--")
+        && LIMITS.contains(&name)
+    {
+        return Failure::at(name, &problem.to_string());
+    }
+    problems.into()
 }
 
 /// Finds a file by its path or else by its name, since a dropped file has lost its folder.

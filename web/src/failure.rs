@@ -12,6 +12,11 @@ impl Failure {
         Failure(vec![json!({ "line": null, "field": field, "text": text })])
     }
 
+    /// An error in the file with this path.
+    pub(crate) fn in_file(path: &str, text: &str) -> Failure {
+        Failure(vec![json!({ "line": null, "file": path, "text": format!("{path}: {text}") })])
+    }
+
     /// Joins the errors of several failures.
     pub(crate) fn all(failures: Vec<Failure>) -> Failure {
         Failure(failures.into_iter().flat_map(|Failure(errors)| errors).collect())
@@ -35,7 +40,7 @@ impl From<Problems> for Failure {
         let mut errors: Vec<Value> = list
             .map(|problem| {
                 let line = (problem.line > 0).then_some(problem.line);
-                json!({ "line": line, "code": problem.code, "text": problem.to_string() })
+                json!({ "line": line, "file": problem.file, "code": problem.code, "text": problem.to_string() })
             })
             .collect();
         if problems.more() > 0 {

@@ -73,6 +73,7 @@ fn plan_answer(question: &ForecastQuestion, file: &SourceFile, logs: &Logs) -> R
     let mut warnings: Vec<String> = logs.notes.iter().map(Note::line).collect();
     warnings.extend(plan.warnings().iter().map(ToString::to_string));
     let origin = (!logs.roots.is_empty()).then(|| learn(logs, &mut settings, &mut warnings)).transpose()?;
+    let limits = json!({ "deadline": goal.deadline, "budget": goal.budget });
     let mut forecast = Forecast::new(&plan, &settings, goal)?;
     if let Some(origin) = origin {
         forecast.assume(origin);
@@ -96,6 +97,7 @@ fn plan_answer(question: &ForecastQuestion, file: &SourceFile, logs: &Logs) -> R
         "warnings": warnings,
         "assumptions": forecast.assumptions(),
         "teams": forecast.teams().iter().map(point).collect::<Value>(),
+        "limits": limits,
         "table": short_table(&forecast, false).to_front_end(),
         "graph": task_graph::to_svg(forecast.schedule()),
         "scenario": forecast.to_yaml(),

@@ -7,15 +7,18 @@ use brooks::internal::table::encoding::unmarked_file;
 use brooks::internal::trace::Trace;
 use brooks::internal::trace::import::decompress::decompress;
 
+use crate::failure::Failure;
+
 /// The largest file after decompression.
 const MAX_BYTES: usize = 256 << 20;
 
 /// Takes files of these paths and lengths from the front of `bytes`.
-pub(crate) fn attached_files(listed: &[(String, usize)], bytes: &mut &[u8]) -> Result<Vec<SourceFile>, String> {
+pub(crate) fn attached_files(listed: &[(String, usize)], bytes: &mut &[u8]) -> Result<Vec<SourceFile>, Failure> {
     let mut files = Vec::new();
     for (path, length) in listed {
-        let contents = bytes.split_off(..*length).ok_or_else(|| format!("{path}: the file is incomplete"))?;
-        let contents = decompress(path, contents.to_vec(), MAX_BYTES).map_err(|error| format!("{path}: {error}"))?;
+        let contents = bytes.split_off(..*length).ok_or_else(|| Failure::in_file(path, "the file is incomplete"))?;
+        let contents =
+            decompress(path, contents.to_vec(), MAX_BYTES).map_err(|error| Failure::in_file(path, &error))?;
         files.push(SourceFile { path: path.clone(), bytes: unmarked_file(contents) });
     }
     Ok(files)

@@ -28,6 +28,8 @@ pub(crate) enum Question {
     Remedies { race: RaceQuestion, side: usize },
     /// The values in a scenario file, before the page's changes.
     Stated { setup: Setup, paths: Vec<String> },
+    /// The scenario file with the page's changes. `runs` is `None` to keep the scenario's replications.
+    Saved { run: Box<RunQuestion>, runs: Option<u64> },
 }
 
 /// Question about the job that the flags of `brooks sweep` describe.
@@ -157,4 +159,15 @@ pub(crate) struct RunQuestion {
     /// True if the search repeats a lesson's `brooks explore`. Without `time_outs`, it then has that command's default.
     #[serde(default)]
     pub(crate) repeats_command: bool,
+    /// The lesson whose invariant the page wants to state for this run.
+    pub(crate) invariant: Option<Invariant>,
+}
+
+/// What the invariant of a lesson is about.
+#[derive(Debug, Deserialize)]
+pub(crate) struct Invariant {
+    /// The scenario of each version of the lesson.
+    pub(crate) versions: Vec<Setup>,
+    /// True if the invariant is that the job can still finish.
+    pub(crate) is_about_progress: bool,
 }

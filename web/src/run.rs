@@ -16,6 +16,7 @@ use crate::changes::Changes;
 use crate::command::command;
 use crate::curve::architectures;
 use crate::failure::Failure;
+use crate::invariant;
 use crate::question::RunQuestion;
 use crate::scene::scene;
 use crate::setup::Changed;
@@ -35,10 +36,12 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
     let scenario = file.scenario()?;
     let work = check_size(&scenario)?;
     let changes = Changes { settings: [changes.settings, view_settings].concat(), axes: Vec::new() };
+    let has_invariant = question.invariant.as_ref().is_some_and(|lesson| invariant::applies_to(lesson, &file));
 
     if let Some(events) = &question.events {
         let mut answer = adversary::answer(question, &changes, &scenario, events)?;
         answer["architectures"] = architectures(&original, &original).into();
+        answer["has_invariant"] = has_invariant.into();
         return Ok(answer);
     }
 
@@ -81,6 +84,7 @@ pub(crate) fn answer(question: &RunQuestion) -> Result<Value, Failure> {
         "law": law,
         "remarks": remarks,
         "completed": is_complete,
+        "has_invariant": has_invariant,
         "fault": witness::broken_invariant(facts, log),
         "repeated": count(&|kind| kind == TaskEventKind::LostClaim) + overtaken,
         "overwritten": count(&|kind| matches!(kind, TaskEventKind::Overwritten { .. })),
@@ -110,7 +114,7 @@ pub(crate) fn check_size(scenario: &Scenario) -> Result<usize, String> {
 }
 
 /// Returns the settings that the Watch view adds. Faults are appended to those that the scenario already scripts.
-fn settings(question: &RunQuestion, file: &ScenarioFile) -> Vec<(String, String)> {
+pub(crate) fn settings(question: &RunQuestion, file: &ScenarioFile) -> Vec<(String, String)> {
     let mut settings = Vec::new();
     settings.extend(question.agents.map(|agents| ("team.agents".to_owned(), agents.to_string())));
     settings.extend(question.architecture.clone().map(|value| ("architecture".to_owned(), value)));

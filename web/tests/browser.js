@@ -103,6 +103,14 @@ export async function assertScreen(page, printed) {
   for (const law of await page.locator('#screen dd:not(:has(button, code))').allTextContents()) assert(plain(printed).includes(law), law);
 }
 
+/** Asserts that an element is wholly inside the window, and inside every box around it that scrolls. */
+export async function assertInView(locator) {
+  const share = await locator.evaluate((element) => {
+    return new Promise((report) => new IntersectionObserver(([entry]) => report(entry.intersectionRatio)).observe(element));
+  });
+  assert(share > 0.99, `${share} of ${locator} is in view`);
+}
+
 /** Waits until all runs are done. */
 export function finished(page) {
   return page.waitForSelector('main[aria-busy=false]', { timeout: 240_000 });

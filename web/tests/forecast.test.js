@@ -1,12 +1,12 @@
 // The Forecast view in Chromium, against the native binary.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 
-import { assertScreen, binary, closePages, finished, launch, open, repeat, screenshot, serve, text } from './browser.js';
+import { assertInView, assertScreen, binary, closePages, finished, launch, open, repeat, screenshot, serve, text } from './browser.js';
 
 const PLAN = `- [ ] schema: Design the <img src=x> tables (10 min)
 - [ ] api: Serve them (after: schema; 40 min)
@@ -38,12 +38,23 @@ async function received(page, name) {
   await finished(page);
 }
 
-/** Drags a file or folder from the disk onto the page. */
-async function drop(page, name) {
+/** Drags files or folders from the disk onto the page. */
+async function drop(page, ...names) {
   const devtools = await page.context().newCDPSession(page);
-  const data = { items: [], files: [join(cwd, name)], dragOperationsMask: 1 };
+  const data = { items: [], files: names.map((name) => join(cwd, name)), dragOperationsMask: 1 };
   for (const type of ['dragEnter', 'dragOver', 'drop']) await devtools.send('Input.dispatchDragEvent', { type, x: 300, y: 100, data });
-  await received(page, name);
+  await received(page, names[0]);
+}
+
+async function typeText(page, typed) {
+  await page.click('#paste');
+  await page.fill('#plan', typed);
+  await finished(page);
+}
+
+async function use(page, name) {
+  await page.getByRole('button', { name: `Use ${name}` }).click();
+  await finished(page);
 }
 
 async function setOption(page, name, value) {
@@ -284,5 +295,130 @@ test('the link holds the options of a forecast, and removing a file keeps the fo
   await page.getByRole('button', { name: 'Remove my plan.md' }).press('Enter');
   await finished(page);
   assert(await page.evaluate(() => document.activeElement.closest('#controls') !== null));
+  assert.deepEqual(faults, []);
+});
+
+test('the editor keeps text that is not a plan, also while it is typed', async () => {
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
+  const texts = [
+    ['agents,seconds\n1,100\n2,55\n4,32\n', 'brooks fit pasted.txt'],
+    ['workload: { amdahl: { tasks: 4, parallel_fraction: 1 } }\nsweep: { agents: [1, 2] }\n', 'brooks sweep pasted.yaml'],
+  ];
+  for (const [typed, command] of texts) {
+    await typeText(page, typed);
+    assert.equal(await text(page, 'command'), command);
+    await page.keyboard.press('Enter');
+    await finished(page);
+    assert.equal(await page.inputValue('#plan'), `${typed}\n`);
+    assert(await page.locator('#save-plan').isVisible());
+  }
+  assert.deepEqual(faults, []);
+});
+
+test('a typed plan outlasts dropped files, even one with its name', async () => {
+  const typed = '- [ ] one: Mine (5 min)\n- [ ] two: Also mine (5 min)\n';
+  writeFileSync(join(cwd, 'times.csv'), 'agents,seconds\n1,100\n2,55\n4,32\n');
+  writeFileSync(join(cwd, 'pasted.txt'), PLAN);
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
+  await typeText(page, typed);
+  await drop(page, 'times.csv');
+  assert.equal(await text(page, 'command'), 'brooks fit times.csv');
+  assert.equal(await page.inputValue('#plan'), typed);
+
+  await drop(page, 'my plan.md');
+  assert.equal(await page.inputValue('#plan'), PLAN);
+  await screenshot(page, 'kept-files');
+  await use(page, 'pasted.txt');
+  assert.equal(await page.inputValue('#plan'), typed);
+  assert.equal(await text(page, 'command'), 'brooks forecast pasted.txt');
+
+  await drop(page, 'pasted.txt');
+  await use(page, 'pasted-2.txt');
+  assert.equal(await page.inputValue('#plan'), typed);
+  assert.deepEqual(faults, []);
+});
+
+test('a good file that is dropped with a refused one gets its answer, and stays', async () => {
+  writeFileSync(join(cwd, 'broken.jsonl'), '{"recorder":1,"start":"soon"}\n');
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
+  await drop(page, 'my plan.md', 'broken.jsonl', 'cycle.csv');
+  assert.equal(await text(page, 'command'), "brooks forecast 'my plan.md'");
+  assert.match(await text(page, 'warnings'), /broken\.jsonl is left out: .*cycle\.csv is left out: cycle\.csv:\d/s);
+  await drop(page, 'session');
+  assert.equal(await text(page, 'command'), "brooks forecast 'my plan.md' --sessions session");
+
+  await use(page, 'cycle.csv');
+  assert.match(await text(page, 'errors'), /^cycle\.csv:\d/);
+  assert.deepEqual(faults, []);
+});
+
+test('a deadline applies to a dropped recording, and other options are named as unused', async () => {
+  cpSync(new URL('../../tests/releases/0.12.0/workers.csv', import.meta.url), join(cwd, 'workers.csv'));
+  const { page, faults } = await open(browser, `${server.address}#view=forecast&deadline=2h&review=5m`);
+  await drop(page, 'workers.csv');
+  assert.equal(await text(page, 'command'), 'brooks sweep workers.csv --deadline 2h');
+  await assertSameAsSweep(page);
+  assert.match(await text(page, 'warnings'), /These options do not apply to workers\.csv: review$/);
+  assert.deepEqual(await page.locator('#options [name]:visible').evaluateAll((all) => all.map(({ name }) => name)), ['deadline', 'budget']);
+  await screenshot(page, 'recording-deadline');
+
+  await setOption(page, 'deadline', 'soon');
+  assert.match(await page.locator('.control:has([name=deadline]) #errors').textContent(), /soon/);
+  assert.deepEqual(faults, []);
+});
+
+test('timings at two sizes, and tokens by size, get the answer of `brooks fit`', async () => {
+  writeFileSync(join(cwd, 'two.csv'), 'agents,seconds\n1,100\n4,40\n');
+  writeFileSync(join(cwd, 'tokens.csv'), 'agents,tokens\n1,1000\n2,2900\n4,8100\n8,22500\n');
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`);
+  for (const [name, answer] of [['two.csv', /^The speedup at 4 agents is 2\.50x/], ['tokens.csv', /grows as agents\^1\.\d/]]) {
+    await drop(page, name);
+    assert.match(await text(page, 'advice'), answer);
+    assert.equal(await text(page, 'command'), `brooks fit ${name}`);
+    await assertSameAsSweep(page);
+    await screenshot(page, name);
+  }
+  assert.deepEqual(faults, []);
+});
+
+test('on a laptop, the advice stays in view while the last options are edited', async () => {
+  const { page, faults } = await open(browser, `${server.address}#view=forecast`, { viewport: { width: 1280, height: 800 } });
+  await setOption(page, 'rate-limit', '50');
+  await page.check('[name=all]');
+  await finished(page);
+  await assertInView(page.locator('#advice'));
+  await screenshot(page, 'forecast-laptop');
+
+  // The editor leaves the table little room.
+  await page.click('#paste');
+  await setOption(page, 'deadline', '3h');
+  await page.locator('#table').evaluate((table) => scrollBy(0, table.getBoundingClientRect().top));
+  await assertInView(page.locator('#table td', { hasText: '*' }));
+  await screenshot(page, 'forecast-table');
+  assert.deepEqual(faults, []);
+});
+
+test('the chart shows the deadline and the budget, and charts are saved with their styles', async () => {
+  const { page, faults } = await open(browser, `${server.address}#view=forecast&deadline=90m&budget=$40`);
+  assert.deepEqual(await page.locator('#teams .limit text').allTextContents(), ['deadline 1h 30m', 'budget $40.00']);
+  await screenshot(page, 'forecast-limits');
+
+  const save = async (id, format) => {
+    const [download] = await Promise.all([page.waitForEvent('download'), page.locator(`#${id}`).getByRole('button', { name: `Save ${format}` }).click()]);
+    return download.path();
+  };
+  for (const [id, words] of [['teams', /deadline.*worktrees/s], ['graph', /schema/]]) {
+    const png = readFileSync(await save(id, 'PNG'));
+    assert.equal(png.toString('latin1', 1, 4), 'PNG');
+
+    // Alone in an empty page, the file must look as the chart does here.
+    const looks = (chart) => [...chart.querySelectorAll('path, text, circle, rect')].map((part) => `${getComputedStyle(part).fill} ${getComputedStyle(part).stroke}`);
+    const saved = readFileSync(await save(id, 'SVG'), 'utf8');
+    assert.match(saved, words);
+    const alone = await browser.newPage();
+    await alone.setContent(saved);
+    assert.deepEqual(await alone.locator('svg svg').first().evaluate(looks), await page.locator(`#${id} svg`).first().evaluate(looks));
+    await screenshot(alone, `saved-${id}`);
+  }
   assert.deepEqual(faults, []);
 });

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 
-import { assertScreen, binary, finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
+import { assertInView, assertScreen, binary, finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
 
 const README_JOB =
   '--tasks 60 --serial 10% --latency 30s --error-rate 0.1 --conflict-probability 0.05 --model claude-sonnet-5 --input-tokens 6000 --output-tokens 800';
@@ -228,4 +228,38 @@ test('Back returns to an edit that was made just before changing tabs', async ()
   await page.goBack();
   await page.locator('#job-form').waitFor();
   assert.equal(await page.inputValue('#job-tasks'), '7');
+});
+
+test('after Stop, the bar on a phone does not show the answer to the previous job', async () => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await visit(page, '#view=job&tasks=8&latency=20s&spread=50%25&reps=2');
+  assert.match(await text(page, 'job-echo'), /^Use /);
+  await page.fill('#job-reps', '50000000');
+  await page.click('#progress-stop');
+  await finished(page);
+  assert.match(await text(page, 'job-echo'), /^Stopped/);
+  assert.deepEqual(faults, []);
+});
+
+test('on a laptop, the headline and the advised columns stay in view while the limits are edited', async () => {
+  await page.setViewportSize({ width: 1280, height: 800 });
+  const job = 'tasks=24&latency=30s&serial=10%25&model=claude-sonnet-5&input-tokens=6000&output-tokens=800&conflict-probability=0.05';
+  await visit(page, `#view=job&${job}&architecture=lead_dynamic,self_claim&reps=4`);
+  await page.evaluate(() => scrollTo(0, 0));
+  await type({ deadline: '4m', budget: '$1' });
+  await page.focus('#job-budget');
+  await screenshot(page, 'job-laptop');
+  for (const id of ['advice', 'job-deadline', 'job-budget']) await assertInView(page.locator(`#${id}`));
+
+  // In a smaller window, the table has to scroll.
+  for (const [width, deadline] of [[1280, '4m'], [1024, '5m']]) {
+    await page.setViewportSize({ width, height: 800 });
+    await type({ deadline });
+    await assertInView(page.locator('#screen th', { hasText: 'self_claim' }).first());
+    await assertInView(page.locator('#screen .advised td').first());
+    await assertInView(page.locator('#screen .advised td').last());
+  }
+  assert(await page.locator('.wide-table').first().evaluate((box) => box.scrollLeft > 0));
+  await screenshot(page, 'job-small-laptop');
+  assert.deepEqual(faults, []);
 });

@@ -5,7 +5,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { after, before, test } from 'node:test';
 
-import { binary, finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
+import { assertInView, binary, finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const BOOK = new URL('../../docs/lessons/', import.meta.url);
@@ -282,6 +282,59 @@ test('crashes: a random run that stalls breaks the invariant', async () => {
   await click(page, '#versions .correct');
   await click(page, '#run-timed');
   assert.equal(await text(page, 'question'), 'Invariant holds in this run');
+  await page.close();
+});
+
+test('crashes: the invariant breaks as soon as the only owner of a task is gone', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=crashes&guess=b`);
+  assert.equal(await text(page, 'question'), 'Invariant holds at the start');
+  await play(page, 'crash-1');
+  assert.equal(await text(page, 'question'), 'Invariant broken after 1 event');
+  assert.equal(await text(page, 'advice'), 'The job can no longer finish.');
+  await screenshot(page, 'crashed-owner');
+
+  // With a detector, the other agent takes over.
+  await click(page, '#versions .correct');
+  assert.equal(await text(page, 'question'), 'Invariant holds after 1 event');
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('the invariant of a lesson is not claimed for another protocol', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=election&guess=none`);
+  assert.equal(await text(page, 'advice'), 'no term has two leaders.');
+  await page.selectOption('#run-architecture', 'self_claim');
+  await finished(page);
+  for (const heading of ['Another protocol, at the start', 'Run 1 of another protocol']) {
+    assert.equal(await text(page, 'question'), heading);
+    assert.doesNotMatch(await text(page, 'advice'), /two leaders/);
+    assert.equal(await page.getAttribute('#answer', 'data-verdict'), '');
+    await screenshot(page, heading.startsWith('Run') ? 'other-protocol-timed' : 'other-protocol');
+    if (await page.locator('#run-timed').isVisible()) await click(page, '#run-timed');
+  }
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('Play lets the protocol go on undisturbed in a lesson that opens with the adversary', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=crashes&guess=b`);
+  await page.selectOption('#speed', '4');
+  await page.click('#play');
+  await page.locator('#question', { hasText: 'Invariant holds after 2 events, and all tasks are done' }).waitFor();
+  await page.locator('#play', { hasText: 'Play' }).waitFor();
+  assert.equal(await text(page, 'clock'), 'event 2 of 2');
+  assert.deepEqual(faults, []);
+  await page.close();
+});
+
+test('on a phone, "Show me" and "Another run" play in view', async () => {
+  const { page, faults } = await open(browser, `${server.address}#lesson=election&guess=none`, { viewport: { width: 390, height: 664 } });
+  for (const id of ['show-me', 'run-timed', 'run-again']) {
+    await page.locator(`#${id}`).evaluate((button) => button.scrollIntoView());
+    await click(page, `#${id}`);
+    await assertInView(page.locator('#stage'));
+  }
+  assert.deepEqual(faults, []);
   await page.close();
 });
 

@@ -1,11 +1,13 @@
 // The page as its readers use it.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 
-import { binary, closePages, dist, finished, launch, open, repeat, screenshot, serve, text, visit } from './browser.js';
+import { binary, closePages, dist, finished, launch, open, repeat, run, screenshot, serve, text, visit } from './browser.js';
 
 let server;
 let browser;
@@ -180,6 +182,24 @@ test('a mistake in the file has its line, and the last curve stays', async () =>
   assert.equal(await text(page, 'errors'), '');
   const [download] = await Promise.all([page.waitForEvent('download'), page.click('#save')]);
   assert.equal(readFileSync(await download.path(), 'utf8'), await file.inputValue());
+  assert.deepEqual(faults, []);
+});
+
+test('a saved scenario has the sliders, the settings and the faults of the page', async (context) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'brooks-saved-'));
+  context.after(() => rmSync(cwd, { recursive: true }));
+  const save = async () => {
+    const [download] = await Promise.all([page.waitForEvent('download'), page.click('#save')]);
+    await download.saveAs(join(cwd, 'scenario.yaml'));
+  };
+
+  const { page, faults } = await open(browser, `${server.address}#scenario=hello&tasks=12&errors=0.2&largest=3&compare=debate&seed=7&runs=5`);
+  await save();
+  assert.equal(run('brooks sweep scenario.yaml', { cwd, format: 'csv' }), await repeat(page, { format: 'csv' }));
+
+  await visit(page, '#view=watch&scenario=hello&tasks=12&run-agents=3&run-architecture=preassigned&crash=1_20_60');
+  await save();
+  assert.equal(run('brooks run scenario.yaml', { cwd }).digest, await text(page, 'digest'));
   assert.deepEqual(faults, []);
 });
 

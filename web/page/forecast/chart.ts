@@ -1,11 +1,14 @@
 // Cost against time, with a point for each team and a line for each setup.
-import type { Team } from '../answers';
+import type { Forecast, Team } from '../answers';
+import { addSaveButtons } from '../chart-files';
 import { make, svg } from '../dom';
 import { duration } from '../format';
 
 /** As in the simulator's charts (src/report/render/chart/style.rs). */
 const COLOURS: Record<string, string> = { subagents: '#a64fd1', worktrees: '#4fae4f', peers: '#b5495b', teammates: '#8c8c8c' };
 const MARGIN = { left: 52, right: 8, top: 28, bottom: 42 };
+/** A deadline or a budget is drawn up to this multiple of the slowest or the most expensive team. */
+const FARTHEST_LIMIT = 3;
 
 const colour = (setup: string) => COLOURS[setup] ?? '#0b7fc7';
 
@@ -55,8 +58,12 @@ function points(teams: Team[], at: (team: Team) => [number, number]): SVGElement
   return drawn.toSorted((a, b) => a.childElementCount - b.childElementCount);
 }
 
-export function drawTeams(host: HTMLElement, teams: Team[]): void {
-  if (teams.length === 0) return host.replaceChildren();
+/** Draws a dashed line with a label. */
+function limitLine(d: string, label: string, place: Record<string, string | number>): SVGElement {
+  return svg('g', { class: 'limit' }, svg('path', { d }), svg('text', place, label));
+}
+
+export function drawTeams(host: HTMLElement, { teams, limits }: Forecast): void {
   const width = host.clientWidth;
   const height = Math.min(360, 0.85 * width);
   const [right, bottom] = [width - MARGIN.right, height - MARGIN.bottom];
@@ -67,9 +74,14 @@ export function drawTeams(host: HTMLElement, teams: Team[]): void {
   const advised = teams.find((team) => team.advised);
   const times = (advised?.timeRange ?? []).map((time) => time / seconds);
   const costs = advised?.costRange ?? [];
-  const x = scale([...teams.map(({ time }) => time / seconds), ...times], MARGIN.left, right);
+  const deadlines = limits.deadline === null ? [] : [limits.deadline / seconds];
+  const budgets = limits.budget === null || !hasCost ? [] : [limits.budget];
+  // A limit that is far beyond all teams would squeeze them into a corner, so only the legend names it.
+  const nearDeadlines = deadlines.filter((deadline) => deadline <= (FARTHEST_LIMIT * longest) / seconds);
+  const nearBudgets = budgets.filter((budget) => budget <= FARTHEST_LIMIT * Math.max(...teams.map(level)));
+  const x = scale([...teams.map(({ time }) => time / seconds), ...times, ...nearDeadlines], MARGIN.left, right);
   // From zero, so that small differences in cost look small.
-  const y = scale([0, ...teams.map(level), ...costs], bottom, MARGIN.top);
+  const y = scale([0, ...teams.map(level), ...costs, ...nearBudgets], bottom, MARGIN.top);
   const at = (team: Team): [number, number] => [x.place(team.time / seconds), y.place(level(team))];
   const setups = [...new Set(teams.filter(({ agents }) => agents > 1).map(({ setup }) => setup))];
   const line = (setup: string) => {
@@ -83,6 +95,13 @@ export function drawTeams(host: HTMLElement, teams: Team[]): void {
     return svg('path', { d, stroke: 'var(--ink)', 'stroke-width': 5, opacity: 0.2 });
   };
   const dollars = (value: number) => `$${value.toFixed(y.decimals === 1 ? 2 : y.decimals)}`;
+  const deadlineLabel = `deadline ${duration(limits.deadline ?? 0)}`;
+  const budgetLabel = `budget $${limits.budget?.toFixed(2)}`;
+  const deadlineLine = (across: number) => {
+    const isLeft = across < width / 2;
+    return limitLine(`M${across} ${MARGIN.top}V${bottom}`, deadlineLabel, { class: isLeft ? 'start' : 'end', x: across + (isLeft ? 5 : -5), y: bottom - 6 });
+  };
+  const budgetLine = (down: number) => limitLine(`M${MARGIN.left} ${down}H${right}`, budgetLabel, { class: 'end', x: right, y: down - 5 });
   const chart = svg(
     'svg',
     { viewBox: `0 0 ${width} ${height}`, role: 'img', 'aria-label': 'Mean time and cost of each team' },
@@ -94,6 +113,8 @@ export function drawTeams(host: HTMLElement, teams: Team[]): void {
     svg('text', { class: 'faint start', y: 13 }, hasCost ? 'mean cost' : 'agents (the cost is unknown)'),
     svg('text', { class: 'faint', x: (MARGIN.left + right) / 2, y: height - 6 }, `mean time in ${unit}`),
     ...(advised && times.length > 0 ? [range(advised)] : []),
+    ...nearDeadlines.map(x.place).map(deadlineLine),
+    ...nearBudgets.map(y.place).map(budgetLine),
     ...setups.map(line),
     ...points(teams, at),
   );
@@ -104,5 +125,8 @@ export function drawTeams(host: HTMLElement, teams: Team[]): void {
   });
   const bars = times.length > 0 ? '; bars: 8 in 10 jobs' : '';
   const numbers = make('li', { className: 'plain' }, `numbers: agents, a lead included${bars}`);
-  host.replaceChildren(chart, make('ul', { className: 'legend' }, ...keys, numbers));
+  const farLimits = [...(deadlines.length > nearDeadlines.length ? [deadlineLabel] : []), ...(budgets.length > nearBudgets.length ? [budgetLabel] : [])];
+  const beyond = farLimits.map((label) => make('li', { className: 'plain' }, `${label}: beyond the chart`));
+  host.replaceChildren(chart, make('ul', { className: 'legend' }, ...keys, numbers, ...beyond));
+  addSaveButtons(host);
 }

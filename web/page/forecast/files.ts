@@ -4,6 +4,8 @@ export interface InputFile {
   /** The file name, after the names of the dropped folders that hold it. */
   path: string;
   bytes: Uint8Array;
+  /** True if the user has typed or edited it, so that the page may have the only copy. */
+  isTyped?: boolean;
 }
 
 const MAX_MEGABYTES = 256;

@@ -1,7 +1,7 @@
 // The Forecast view: a plan gets the answer of `brooks forecast`, timings that of `brooks fit`, and any other file that of `brooks sweep`.
 import exampleText from '../../../scenarios/plans/web-shop.md?raw';
-import type { Forecast, SweptFiles } from '../answers';
-import { byId, chip, download, list, onWidthChange } from '../dom';
+import type { Forecast, Mistake, SweptFiles } from '../answers';
+import { byId, chip, download, list, make, onWidthChange } from '../dom';
 import { clear, showErrors, showPicture, showSummary } from '../results';
 import { askWithProgress } from '../screen/progress';
 import { type Tried, phone, showScreen, showTried } from '../screen/screen';
@@ -10,6 +10,7 @@ import type { Session, View } from '../session';
 import { fresh } from '../state';
 import { drawTeams } from './chart';
 import { type InputFile, fromText, fromTransfer, nameOf, read } from './files';
+import { Inputs, rootOf } from './inputs';
 
 const EXAMPLE = fromText('web-shop.md', exampleText);
 
@@ -18,18 +19,16 @@ const OPTION_LABELS = new Map([['set', '--set'], ['axis', '--axis'], ['agents', 
 /** The keys that take the values of those flags. */
 const FLAG_KEYS = new Map([['agents', 'agents'], ['spread', 'latency.cv']]);
 
+/** The names that the page gives to text without a file. */
+const PASTED_NAME = /^pasted(-\d+)?\./;
+
 const editor = byId<HTMLTextAreaElement>('plan');
 const fields = [...byId('options').querySelectorAll<HTMLInputElement | HTMLSelectElement>('[name]')];
-const rootOf = ({ path }: InputFile) => path.split('/')[0]!;
 
 export class ForecastView implements View {
-  private files: InputFile[] = [];
-  /** The files of the last drop. */
-  private added: InputFile[] = [];
-  /** True if the answer has refused those files. The next drop then replaces them. */
-  private isRefused = false;
+  private readonly inputs = new Inputs();
   /** The file that is in the editor. */
-  private plan: InputFile | undefined;
+  private edited: InputFile | undefined;
   private forecast: Forecast | undefined;
   /** The changes that the user has tried on files without a plan. */
   private tried: Tried = { settings: [], axes: [] };
@@ -49,9 +48,9 @@ export class ForecastView implements View {
       editor.focus();
       editor.select();
     };
-    byId('save-plan').onclick = () => download(this.plan?.path ?? nameOf(editor.value), editor.value);
+    byId('save-plan').onclick = () => download(this.edited?.path ?? nameOf(editor.value), editor.value);
     byId('watch-team').onclick = () => session.go({ ...fresh('watch', ''), text: this.forecast?.scenario ?? '' });
-    onWidthChange(byId('teams'), () => this.forecast && drawTeams(byId('teams'), this.forecast.teams));
+    onWidthChange(byId('teams'), () => this.forecast && drawTeams(byId('teams'), this.forecast));
   }
 
   open(): void {
@@ -87,10 +86,7 @@ export class ForecastView implements View {
 
   private async add(reading: Promise<InputFile[]>): Promise<void> {
     try {
-      const added = await reading;
-      const replaced = this.isRefused ? [...this.added, ...added] : added;
-      this.files = [...this.files.filter(({ path }) => replaced.every((file) => file.path !== path)), ...added];
-      this.added = added;
+      this.inputs.add(await reading);
     } catch (error) {
       return showErrors([{ line: null, text: `Cannot read the files: ${(error as Error).message}` }]);
     }
@@ -100,15 +96,25 @@ export class ForecastView implements View {
     this.refresh();
   }
 
-  /** Replaces the plan by the text in the editor. A dropped file keeps its name, which may decide its format. */
+  /** Replaces the edited file by the text in the editor. A dropped file keeps its name, which may decide its format. */
   private edit(): void {
-    const old = this.plan;
-    const isDropped = old && old !== EXAMPLE && !old.path.startsWith('pasted.');
-    const plan = fromText(isDropped ? old.path : nameOf(editor.value), editor.value);
-    this.files = [...this.files.filter((file) => file !== old && file.path !== plan.path), plan];
-    this.plan = plan;
-    this.added = [plan];
+    const old = this.edited !== undefined && this.inputs.has(this.edited) ? this.edited : undefined;
+    const isDropped = old !== undefined && !PASTED_NAME.test(old.path);
+    if (old) this.inputs.remove(old.path);
+    this.edited = { ...fromText(isDropped ? old.path : nameOf(editor.value), editor.value), isTyped: true };
+    this.inputs.add([this.edited]);
     this.refresh();
+  }
+
+  /** Puts the input of an answer into the editor, unless the editor has the newest text. Other typed text keeps its chip. */
+  private showInEditor(file: InputFile | undefined): void {
+    const { edited, inputs } = this;
+    const isKept = edited?.isTyped && inputs.has(edited) && (file === undefined || edited === inputs.offered.at(-1));
+    if (!isKept && file !== edited) {
+      editor.value = new TextDecoder().decode(file?.bytes);
+      this.edited = file;
+    }
+    byId('save-plan').hidden = this.edited === undefined;
   }
 
   private apply(options: Option[]): void {
@@ -122,12 +128,13 @@ export class ForecastView implements View {
   }
 
   refresh(): void {
-    this.showFiles();
+    this.showFiles([]);
     showTried(this.tried, (tried) => {
       this.tried = tried;
       this.refresh();
     });
-    const parts = this.files.length > 0 ? this.files : [EXAMPLE];
+    const { offered } = this.inputs;
+    const parts = offered.length > 0 ? offered : [EXAMPLE];
     const options = filledOptions();
     this.session.state.controls = options;
     const files = parts.map(({ path, bytes }): [string, number] => [path, bytes.length]);
@@ -136,56 +143,90 @@ export class ForecastView implements View {
       const question = { ask: 'forecast', files, options, ...this.tried, is_narrow: phone.matches } as const;
       const answer = await askWithProgress<Forecast | SweptFiles>(this.session.simulator, question, contents, isCurrent);
       if (!answer || !isCurrent()) return;
-      // A wrong option is not the fault of a file, and a scenario may only be waiting for a file that it names.
-      this.isRefused = answer.errors?.some(({ field, code }) => field === undefined && code !== 'missing-file') ?? false;
-      const isLog = !answer.errors && answer.plan === null;
-      byId('options').hidden = byId('save-plan').hidden = isLog;
-      byId('log-only').hidden = !isLog || !answer.graph;
-      byId('watch-team').hidden = isLog || answer.errors !== undefined;
-      if (!answer.errors) return answer.plan === null ? this.showSweep(answer) : this.showPlan(answer, parts.find(({ path }) => path === answer.plan)!);
-      const isInEditor = this.plan && parts.includes(this.plan) && answer.errors[0]?.text.startsWith(this.plan.path);
-      showErrors(answer.errors, isInEditor ? editor : undefined);
+      if (answer.errors && this.inputs.reject(answer.errors)) return this.refresh();
+
+      const swept = !answer.errors && answer.plan === null ? answer : undefined;
+      showOptions(swept?.options);
+      byId('log-only').hidden = !swept?.graph;
+      byId('watch-team').hidden = swept !== undefined || answer.errors !== undefined;
+      if (answer.errors) return this.showMistakes(answer.errors, parts);
+
+      this.inputs.accept();
+      this.showFiles(answer.unused);
+      if (answer.plan === null) this.showSweep(answer, parts.find(({ path }) => path === answer.input));
+      else this.showPlan(answer, parts.find(({ path }) => path === answer.plan)!);
     });
   }
 
-  private showFiles(): void {
-    const remove = (root: string) => {
-      this.files = this.files.filter((file) => rootOf(file) !== root);
+  /** Shows a chip for each file or folder. One that the answer has left out gets a button that asks about it. */
+  private showFiles(unused: string[]): void {
+    const { inputs } = this;
+    const change = (action: () => void) => () => {
+      action();
       this.tried = { settings: [], axes: [] };
       this.refresh();
     };
-    byId('files').replaceChildren(...[...new Set(this.files.map(rootOf))].map((root) => chip(root, () => remove(root))));
+    const used = inputs.offered.filter(({ path }) => !unused.includes(path));
+    const usedRoots = new Set(used.map(({ path }) => rootOf(path)));
+
+    const chips = inputs.roots.map((root) => {
+      const item = chip(root, change(() => inputs.remove(root)));
+      if (usedRoots.has(root)) return item;
+      item.className = 'unused';
+      item.firstChild!.after(make('button', { type: 'button', className: 'inline', ariaLabel: `Use ${root}`, onclick: change(() => this.prefer(root)) }, 'Use'));
+      return item;
+    });
+    byId('files').replaceChildren(...chips);
   }
 
-  /** Forgets the files that an answer has not used, and returns a warning that names them. */
-  private dropUnused(paths: string[], plan: InputFile | undefined): string[] {
-    const unused = paths.filter((path) => path !== this.plan?.path);
-    if (plan !== this.plan) editor.value = new TextDecoder().decode(plan?.bytes);
-    this.files = this.files.filter(({ path }) => !paths.includes(path));
-    this.plan = plan;
-    this.showFiles();
+  private prefer(root: string): void {
+    this.inputs.prefer(root);
+    const newest = this.inputs.offered.at(-1);
+    if (newest?.isTyped) this.showInEditor(newest);
+  }
 
+  /** Returns the warnings that name the files that an answer has not used. */
+  private leftOut(unused: string[]): string[] {
     const more = unused.length > 3 ? ` and ${unused.length - 3} more` : '';
-    return unused.length > 0 ? [`Left out, as this answer does not need them: ${unused.slice(0, 3).join(', ')}${more}`] : [];
+    const warnings = unused.length > 0 ? [`Left out, as this answer does not need them: ${unused.slice(0, 3).join(', ')}${more}`] : [];
+    return [...this.inputs.refusals, ...warnings];
+  }
+
+  private showMistakes(errors: Mistake[], parts: InputFile[]): void {
+    const isInEditor = this.edited && parts.includes(this.edited) && errors[0]?.file === this.edited.path;
+    // A scenario may be missing a file because that was refused.
+    const refusals = errors.some(({ code }) => code === 'missing-file') ? this.inputs.refusals : [];
+    showErrors([...errors, ...refusals.map((text) => ({ line: null, text }))], isInEditor ? editor : undefined);
   }
 
   private showPlan(forecast: Forecast, plan: InputFile): void {
-    const warnings = [...this.dropUnused(forecast.unused, plan), ...forecast.warnings];
+    const warnings = [...this.leftOut(forecast.unused), ...forecast.warnings];
+    this.showInEditor(plan);
     this.forecast = forecast;
     const question = `How many agents for ${plan === EXAMPLE ? 'this example plan' : plan.path}?`;
     showSummary({ ...forecast, question, notes: forecast.findings, warnings });
     list(byId('assumptions'), forecast.assumptions);
-    drawTeams(byId('teams'), forecast.teams);
+    drawTeams(byId('teams'), forecast);
     showGraph(forecast.graph);
   }
 
-  private showSweep({ input, unused, graph, screen }: SweptFiles): void {
-    const warnings = [...this.dropUnused(unused, undefined), ...screen.warnings];
+  private showSweep({ input, unused, options, graph, screen }: SweptFiles, file: InputFile | undefined): void {
+    const warnings = [...this.leftOut(unused), ...screen.warnings];
+    const ignored = Object.keys(filledOptions()).filter((name) => !options.includes(name));
+    if (ignored.length > 0) warnings.push(`These options do not apply to ${input}: ${ignored.join(', ')}`);
+
+    // A recording can be too large for the editor.
+    this.showInEditor(file?.isTyped ? file : undefined);
     this.forecast = undefined;
     showScreen(`The answer for ${input}`, { ...screen, warnings }, this.options);
-    drawTeams(byId('teams'), []);
+    byId('teams').replaceChildren();
     showGraph(graph);
   }
+}
+
+/** Shows the fields with these names, or else all. */
+function showOptions(names: string[] | undefined): void {
+  for (const field of fields) field.closest<HTMLElement>('#options > *')!.hidden = names !== undefined && !names.includes(field.name);
 }
 
 /** Returns the flags of `brooks forecast` whose fields are not empty. */

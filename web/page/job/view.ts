@@ -2,7 +2,7 @@
 import type { JobScreen, Mistake, Pair } from '../answers';
 import { byId } from '../dom';
 import { showErrors } from '../results';
-import { askWithProgress } from '../screen/progress';
+import { STOPPED, askWithProgress } from '../screen/progress';
 import { phone, showScreen, showTried } from '../screen/screen';
 import { type Option, type Options, withPair } from '../screen/sentences';
 import type { Session, View } from '../session';
@@ -41,6 +41,7 @@ export class JobView implements View {
     const { controls, settings, axes } = this.session.state;
     form.show({ ...controls, set: toLines(settings), axis: toLines(axes) });
     form.showErrors([], this.options);
+    byId('job-echo').textContent = '';
   }
 
   /** Takes the values of the fields, and answers again if they have changed. */
@@ -91,7 +92,8 @@ export class JobView implements View {
     for (const isFirst of [true, false]) {
       const question = { ask: 'job', flags, settings, axes, is_first: isFirst, is_narrow: phone.matches } as const;
       const answer = await askWithProgress<JobScreen>(simulator, question, [], isCurrent);
-      if (!answer || !isCurrent()) return;
+      if (!isCurrent()) return;
+      if (!answer) return this.fail([{ line: null, text: STOPPED }]);
       if (answer.errors) return this.fail(answer.errors);
 
       form.showErrors([], this.options);

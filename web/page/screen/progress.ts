@@ -7,6 +7,8 @@ import type { Simulator } from '../simulator';
 /** Milliseconds before the progress appears. Most answers come sooner. */
 const DELAY = 600;
 
+export const STOPPED = 'Stopped. Change the input to start again.';
+
 const bar = byId<HTMLProgressElement>('progress-bar');
 
 function show(share: number): void {
@@ -32,7 +34,7 @@ export async function askWithProgress<Result>(
   byId('progress-text').textContent = 'Simulating…';
   byId('progress-stop').onclick = () => {
     simulator.stop();
-    showErrors([{ line: null, text: 'Stopped. Change the input to start again.' }], undefined, byId('error-slot'));
+    showErrors([{ line: null, text: STOPPED }], undefined, byId('error-slot'));
   };
   const timer = setTimeout(() => isCurrent() && (byId('progress').hidden = false), DELAY);
 

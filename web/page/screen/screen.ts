@@ -1,8 +1,9 @@
 // Lays out what `brooks sweep` prints: the answer, the chart, the tables, the laws and the assumptions.
-import type { Assumed, Block, Pair, Screen, Table } from '../answers';
+import type { Assumed, Block, Pair, Screen } from '../answers';
 import { byId, chip, make } from '../dom';
 import { capitalised } from '../format';
-import { drawPicture, drawTable, showSummary } from '../results';
+import { drawPicture, showSummary } from '../results';
+import { drawTable, revealAdvised } from '../table';
 import { type Option, type Options, withFields } from './sentences';
 
 export const phone = matchMedia('(max-width: 40em)');
@@ -26,22 +27,6 @@ function picture(html: string, properties: Partial<HTMLDivElement>): HTMLElement
   return host;
 }
 
-/** Draws a table. Columns such as `error_rate 10 %: time` share a heading for the part before the colon. */
-function drawGroupedTable({ columns, rows }: Table): HTMLElement {
-  const groups = columns.map(({ title }) => title.slice(0, Math.max(0, title.lastIndexOf(': '))));
-  const plain = columns.map((column, index) => ({ ...column, title: column.title.slice(groups[index] ? groups[index].length + 2 : 0) }));
-  const table = drawTable({ columns: plain, rows });
-  if (!groups.some(Boolean)) return table;
-
-  const headings: HTMLTableCellElement[] = [];
-  for (const [index, group] of groups.entries()) {
-    if (index > 0 && group === groups[index - 1]) headings.at(-1)!.colSpan++;
-    else headings.push(make(group ? 'th' : 'td', { className: group ? 'group' : '' }, group));
-  }
-  table.querySelector('thead')!.prepend(make('tr', {}, ...headings));
-  return table;
-}
-
 function drawBlock(block: Block, options: Options): HTMLElement[] {
   const words = (text: string) => withFields(text, options);
   switch (block.kind) {
@@ -60,7 +45,7 @@ function drawBlock(block: Block, options: Options): HTMLElement[] {
     case 'labelled':
       return [make('dl', {}, ...block.lines.flatMap(([label, text]) => [...(label ? [make('dt', {}, label)] : []), make('dd', {}, ...words(text))]))];
     case 'table': {
-      const table = drawGroupedTable(block.table);
+      const table = drawTable(block.table);
       for (const cell of table.querySelectorAll('td')) cell.replaceChildren(...words(cell.textContent));
       return [make('p', {}, ...words(block.caption)), scroller(block.caption || 'Results', table)];
     }
@@ -152,6 +137,7 @@ export function showScreen(question: string, screen: Screen, options: Options): 
   byId('warnings').replaceChildren(...items(screen.warnings));
   rememberFocus();
   byId('screen').replaceChildren(...parts);
+  revealAdvised();
   restoreFocus();
 }
 

@@ -39,7 +39,7 @@ export class Moves {
   }
 
   /** Returns what happens if the adversary does not interfere. */
-  private usual(): NextEvent | undefined {
+  usual(): NextEvent | undefined {
     const free = this.next.filter((event) => (!event.fault || event.verb === 'fire') && !this.delayed.has(messageOf(event)));
     const rank = ({ verb, fault }: NextEvent) => LAST.indexOf(verb) + Number(fault);
     return free.toSorted((a, b) => rank(a) - rank(b))[0];

@@ -35,14 +35,20 @@ function lanes(scene: Scene, clock: Clock): SVGElement[] {
 export class Player {
   /** The simulated second that is shown. */
   time = 0;
+  /** True while "Play" asks for a new event whenever it reaches the last one. */
+  isExtending = false;
   private run: { scene: Scene; clock: Clock; draw: Draw; drawRecords: Draw; drawStates: Draw } | undefined;
   private frame: number | undefined;
   private eventsShown = -1;
 
-  /** `pick` receives clicks on agents and links, and `paused` the time at which the user stops, or none on play. */
+  /**
+   * `pick` receives clicks on agents and links, and `paused` the time at which the user stops, or none on play.
+   * `extend` asks for one more event after the last, and returns false if the run has none.
+   */
   constructor(
     private readonly pick: Stage['pick'],
     paused: (time: number | undefined) => void,
+    private readonly extend: () => boolean,
   ) {
     const stopAt = (time = this.time) => {
       this.pause();
@@ -50,8 +56,10 @@ export class Player {
       paused(this.time);
     };
     byId('play').onclick = () => {
-      if (this.frame !== undefined) return stopAt();
-      this.play();
+      if (this.frame !== undefined || this.isExtending) return stopAt();
+      this.isExtending = this.run !== undefined && this.time >= this.run.scene.end && extend();
+      if (this.isExtending) byId('play').textContent = 'Pause';
+      else this.play();
       paused(undefined);
     };
     byId('back').onclick = () => stopAt(this.run?.clock.events.findLast((time) => time < this.time));
@@ -72,7 +80,7 @@ export class Player {
 
   play(): void {
     if (!this.run) return;
-    this.pause();
+    this.cancelFrame();
     if (this.time >= this.run.scene.end) this.seek(0);
     let before: number | undefined;
     const advance = (now: number) => {
@@ -82,16 +90,27 @@ export class Player {
       before = now;
       this.seek(clock.time(clock.position(this.time) + seconds));
       if (this.time < scene.end) this.frame = requestAnimationFrame(advance);
-      else this.pause();
+      else this.reachEnd();
     };
     this.frame = requestAnimationFrame(advance);
     byId('play').textContent = 'Pause';
   }
 
   pause(): void {
+    this.cancelFrame();
+    this.isExtending = false;
+    byId('play').textContent = 'Play';
+  }
+
+  private cancelFrame(): void {
     if (this.frame !== undefined) cancelAnimationFrame(this.frame);
     this.frame = undefined;
-    byId('play').textContent = 'Play';
+  }
+
+  private reachEnd(): void {
+    this.cancelFrame();
+    this.isExtending &&= this.extend();
+    if (!this.isExtending) this.pause();
   }
 
   private seek(time: number): void {

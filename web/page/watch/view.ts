@@ -8,7 +8,7 @@ import type { Session, View } from '../session';
 import type { Fault } from '../state';
 import { covers } from './clock';
 import { describe, toYaml, toggle } from './faults';
-import { headline } from './headline';
+import { headline, invariantOf } from './headline';
 import { Moves } from './moves';
 import { Player } from './player';
 
@@ -27,6 +27,14 @@ const clocks = byId<HTMLInputElement>('clocks');
 /** Rounds a time up to milliseconds, so that what the user has seen stays in the past. */
 const rounded = (seconds: number) => Math.max(0, Math.ceil(seconds * 1000 - 1e-4) / 1000);
 
+/** Scrolls to the headline and the stage, unless the whole stage is in view. */
+function revealStage(): void {
+  const { top, bottom } = byId('stage').getBoundingClientRect();
+  if (top >= 0 && bottom <= innerHeight) return;
+  byId('question').scrollIntoView();
+  byId('stage').scrollIntoView({ block: 'nearest' });
+}
+
 export class WatchView implements View {
   private readonly player: Player;
   private readonly moves = new Moves((name) => this.choose(name));
@@ -35,6 +43,8 @@ export class WatchView implements View {
   private isNew = true;
   /** True until the search of a lesson's command has started. A version waits for the reader to play the adversary. */
   private opensWithSearch = false;
+  /** True if a button has asked for another run, which should then play in view. */
+  private revealsStage = false;
 
   constructor(private readonly session: Session) {
     this.player = new Player(
@@ -43,6 +53,7 @@ export class WatchView implements View {
         session.state.time = time === undefined ? undefined : rounded(time);
         session.saveLink();
       },
+      () => this.goOnUndisturbed(),
     );
     teamSize.oninput = () => {
       const size = teamSize.valueAsNumber;
@@ -72,6 +83,9 @@ export class WatchView implements View {
       session.state.events = undefined;
       this.restart();
     };
+    for (const id of ['show-me', 'run-again', 'run-failing', 'run-guided', 'run-timed']) {
+      byId(id).addEventListener('click', () => (this.revealsStage = true), true);
+    }
     clocks.onchange = () => this.refresh();
   }
 
@@ -94,6 +108,9 @@ export class WatchView implements View {
   refresh(search: Search | undefined = this.opensWithSearch ? 'counterexample' : undefined): void {
     const { state } = this.session;
     this.opensWithSearch = false;
+    this.player.isExtending = false;
+    const { revealsStage } = this;
+    this.revealsStage = false;
     void this.session.run(async (isCurrent) => {
       const run = await this.ask(search);
       if (!run || !isCurrent()) return;
@@ -111,6 +128,7 @@ export class WatchView implements View {
         if (run.guided?.search?.found) state.time = undefined;
         this.session.saveLink();
         this.show(run);
+        if (revealsStage) revealStage();
       }
       state.isTried = false;
       const remove = (fault: Fault) => this.setFaults(state.faults.filter((other) => other !== fault));
@@ -122,7 +140,7 @@ export class WatchView implements View {
     const { state, simulator, experiment } = this.session;
     const choice = { ...state.run, ...toYaml(state.faults), clocks: clocks.checked, find_failure: false, search: search === 'counterexample' };
     const bounds = { time_outs: experiment?.timeOuts, repeats_command: experiment?.verb === 'explore' };
-    const question = { ask: 'run' as const, ...state, ...choice, ...bounds };
+    const question = { ask: 'run' as const, ...state, ...choice, ...bounds, invariant: invariantOf(this.session) };
     const failing = search === 'failure' && { find_failure: true, replication: state.run.replication + 1 };
     const run = await simulator.ask<Run>({ ...question, ...failing });
     if (!run?.errors) return run;
@@ -152,6 +170,13 @@ export class WatchView implements View {
   /** Appends an event to those on the stage. A click before the answer to the last one replaces that one. */
   private choose(name: string): void {
     this.setEvents([...(this.session.state.events ?? []).slice(0, this.scene?.end), name]);
+  }
+
+  /** Chooses the event that happens if the adversary does not interfere, and returns true if there is one. */
+  private goOnUndisturbed(): boolean {
+    const event = this.scene?.untimed ? this.moves.usual() : undefined;
+    if (event) this.choose(event.name);
+    return event !== undefined;
   }
 
   /** Handles a click on the stage of the adversary. */
@@ -223,8 +248,9 @@ export class WatchView implements View {
     const { time, isTried } = this.session.state;
     const from = search?.found ? 0 : this.isNew ? scene.end : Math.min(before, scene.end);
     this.moves.show(scene, next);
-    this.player.pause();
-    this.player.load(scene, time ?? (isStill() ? scene.end : from));
+    const { isExtending } = this.player;
+    if (!isExtending) this.player.pause();
+    this.player.load(scene, time ?? (isStill() && !isExtending ? scene.end : from));
     if (time === undefined && this.player.time < scene.end) this.player.play();
     for (const id of ['undo', 'start-over']) byId<HTMLButtonElement>(id).disabled = events.length === 0;
     const tried = isTried && events.length > 0 ? `Your first ${plural(events.length, 'event')}, played on this version.` : '';
