@@ -2,6 +2,9 @@
 import type { Table } from './answers';
 import { make } from './dom';
 
+/** A longer cell holds words, which may wrap so that all columns fit. */
+const LONGEST_FIGURE = 14;
+
 const isMarked = (text: string) => text.endsWith(' *');
 
 /** Draws a table. Columns such as `error_rate 10 %: time` share a heading for the part before the colon. */
@@ -11,7 +14,11 @@ export function drawTable({ columns, rows }: Table): HTMLElement {
   const advisedGroup = groups[rows.find((row) => row.some(isMarked))?.findIndex(isMarked) ?? -1];
 
   const cells = (tag: 'th' | 'td', texts: string[]) =>
-    texts.map((text, index) => make(text ? tag : 'td', { className: columns[index]?.numeric ? 'number' : '' }, text));
+    texts.map((text, index) => {
+      const cell = make(text ? tag : 'td', { className: columns[index]?.numeric ? 'number' : '' }, text);
+      cell.classList.toggle('words', text.length > LONGEST_FIGURE);
+      return cell;
+    });
   const isAdvised = (row: string[]) => row[0]?.startsWith('*') || row.some(isMarked);
   const body = rows.map((row) => make('tr', { className: isAdvised(row) ? 'advised' : '' }, ...cells('td', row)));
   const head = make('thead', {}, make('tr', {}, ...cells('th', titles)));
@@ -39,11 +46,8 @@ export function revealAdvised(): void {
     const overhang = heading.getBoundingClientRect().right - scroller.getBoundingClientRect().right;
     if (overhang < 1) continue;
 
-    // Scroll by whole columns, because the rest of a covered number would read as another number.
-    const [sizes, ...columns] = [...table.tHead!.rows[1]!.cells].map((cell) => cell.getBoundingClientRect());
-    const distances = columns.map(({ left }) => left - sizes!.right);
-    const toHeading = heading.getBoundingClientRect().left - sizes!.right;
-    const distance = Math.min(distances.find((length) => length >= overhang) ?? toHeading, toHeading);
+    // Cover all other teams, because their remaining columns would have no heading.
+    const distance = heading.getBoundingClientRect().left - table.tHead!.rows[1]!.cells[0]!.getBoundingClientRect().right;
     scroller.style.paddingRight = `${Math.max(0, distance - overhang)}px`;
     scroller.scrollLeft = distance;
   }

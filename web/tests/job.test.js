@@ -261,5 +261,9 @@ test('on a laptop, the headline and the advised columns stay in view while the l
   }
   assert(await page.locator('.wide-table').first().evaluate((box) => box.scrollLeft > 0));
   await screenshot(page, 'job-small-laptop');
+
+  // The table of the laws has a column for each architecture.
+  const laws = page.locator('#screen .wide-table', { hasText: "Gunther's law" });
+  assert.equal(await laws.evaluate((box) => box.scrollWidth - box.clientWidth), 0);
   assert.deepEqual(faults, []);
 });
