@@ -175,7 +175,7 @@ Usage: brooks replay RECORDING... [OPTIONS]    files or folders
 Reading the recording:
       --from FORMAT             One of `brooks list importers`, if not detected
       --columns FIELD=COLUMN    Where a log has its fields: start=ts,end=done
-      --prices FILE             Prices to use instead of the list prices
+      --prices FILE             Prices that add to or override the list prices
 Predicting the same work under other conditions:
   -n, --agents SIZES            Team sizes: 4, 1,2,4 or 1..8
   -a, --architecture NAMES      self_claim, lead_dynamic and others

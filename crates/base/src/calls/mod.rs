@@ -7,5 +7,5 @@ mod program;
 mod usage;
 
 pub use self::counted_tokens::CountedTokens;
-pub use self::program::{Axes, ClockKind, MAX_SIZE, PROGRAM_PREFIX, StepChange};
+pub use self::program::{Axes, ClockKind, MAX_SIZE, PROGRAM_PREFIX, StepChange, left_out_allowance};
 pub use self::usage::{BillingDetails, ServiceTier, Usage, UsageReader, is_default};

@@ -12,6 +12,11 @@ pub const PROGRAM_PREFIX: &str = "p";
 /// The largest size that a row may state.
 pub const MAX_SIZE: u32 = 1_000_000;
 
+/// Returns the seconds of computing that the span of an exact rehearsal may lack.
+pub fn left_out_allowance(span_seconds: f64) -> f64 {
+    0.5 + 0.02 * span_seconds
+}
+
 /// The value of a run on each axis other than the size, such as `rounds=2`. Runs with equal axes form one curve.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Axes(pub BTreeMap<String, String>);

@@ -2,13 +2,12 @@
 //!
 //! It counts CPU time and real waits, because neither grows on a busy machine.
 
+use brooks_base::calls::left_out_allowance;
+
 use super::shared::Traffic;
 use super::{FlowCause, Obstacle};
 use crate::recorder::OutsideCalls;
 
-/// The span of an exact run may lack these seconds, plus this share of it.
-const ALLOWED_SECONDS: f64 = 0.5;
-const ALLOWED_SHARE: f64 = 0.02;
 /// A program whose computing takes this share of the simulated time, plus these seconds, is limited by its core.
 const BUSY_SHARE: f64 = 0.5;
 const BUSY_SECONDS: f64 = 1.0;
@@ -68,7 +67,7 @@ impl LeftOut {
     pub(super) fn excess(&self, now_s: f64, call_s: f64) -> Option<FlowCause> {
         let has_started = self.start_up_s.is_some();
         let span_s = if has_started { now_s - self.first_call_s + call_s } else { 0.0 };
-        if self.delay_s + self.waited_s > ALLOWED_SECONDS + ALLOWED_SHARE * span_s {
+        if self.delay_s + self.waited_s > left_out_allowance(span_s) {
             let wait = self.last_wait.clone().filter(|_| self.waited_s > self.delay_s);
             return Some(FlowCause::Obstacle(wait.unwrap_or(Obstacle::Computing)));
         }

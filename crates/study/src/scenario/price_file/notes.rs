@@ -13,7 +13,7 @@ impl PriceFile {
     pub fn source_note(billed: &BilledCalls) -> Option<String> {
         let table = PriceFile::built_in();
         let date = table.date()?;
-        table.bills_any(billed).then(|| format!("costs use API list prices of {date}; --prices FILE replaces them"))
+        table.bills_any(billed).then(|| format!("costs use API list prices of {date}; --prices FILE overrides them"))
     }
 
     /// Returns a note on the called models that a user's table leaves to the built-in one.

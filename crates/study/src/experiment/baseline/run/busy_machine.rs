@@ -1,13 +1,10 @@
 //! Keeps a busy machine from deciding the check of a rehearsal. Arrays of two values are `[before, now]`.
 
+use brooks_base::calls::left_out_allowance;
+
 use super::comparison::{RunComparison, RunDoubt, RunMetric, RunMetricKind};
 use super::queueing::Queueing;
 use crate::experiment::baseline::outcome::CheckVerdict;
-
-/// Returns the seconds of computing that an exact rehearsal with this span may lack. `brooks_rehearsal::clock` keeps to it.
-fn left_out_allowance(span_seconds: f64) -> f64 {
-    0.5 + 0.02 * span_seconds
-}
 
 impl Queueing {
     /// Returns the seconds by which a metric may have grown.
