@@ -185,6 +185,11 @@ def test_oldest_python_has_the_clock(rehearser: Rehearser) -> None:
     assert_skipped(rehearser.rehearse(command), 49 * HOUR)
 
 
+def test_oldest_python_does_not_poll_for_a_child(rehearser: Rehearser) -> None:
+    command = python(rehearser, PYTHON_WAITS["child with a timeout"], os.environ["BROOKS_OLDEST_PYTHON"])
+    assert_skipped(rehearser.rehearse(command), HOUR)
+
+
 def test_readings_increase_while_the_clock_stands(rehearser: Rehearser) -> None:
     source = """
         assert round(time.time()) % 60 == 5

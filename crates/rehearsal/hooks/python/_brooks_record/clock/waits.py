@@ -26,6 +26,8 @@ MIN_SECONDS = 0.002
 MAX_POLL_MILLISECONDS = 86_400_000
 # A timeout that was computed from two readings may be this many microseconds too long.
 ROUNDING_ERROR = 0.01
+# The number of this system call is the same on all processors that the clock supports.
+PIDFD_OPEN = 434
 POOL_MODULE = "concurrent.futures.thread"
 INTERNAL_FILES = ("pipe:", "pidfd:", "anon_inode:[eventfd]", "anon_inode:[pidfd]")
 
@@ -119,6 +121,19 @@ def functions() -> dict[Any, Callable[..., Any]]:
     return {real_sleep: sleep, real_select: select_files}
 
 
+def open_process(process_id: int) -> int:
+    """Returns a descriptor that becomes ready when the process ends. Some builds of Python lack the function."""
+    if hasattr(os, "pidfd_open"):
+        return os.pidfd_open(process_id)
+
+    import ctypes
+
+    descriptor = int(ctypes.CDLL(None).syscall(PIDFD_OPEN, process_id, 0))
+    if descriptor < 0:
+        raise OSError("pidfd_open has failed")
+    return descriptor
+
+
 def patch_subprocess(module: Any) -> None:
     """With a timeout, `wait` polls. Its end would then depend on how often the child was still running."""
     real_wait = module.Popen._wait
@@ -128,8 +143,8 @@ def patch_subprocess(module: Any) -> None:
         if timeout is None or bell is None or self.returncode is not None:
             return real_wait(self, timeout)
         try:
-            descriptor = os.pidfd_open(self.pid)
-        except (AttributeError, OSError):
+            descriptor = open_process(self.pid)
+        except (ImportError, OSError):
             return real_wait(self, timeout)
 
         try:
