@@ -29,25 +29,26 @@ pub(super) struct LeftOut {
     busy_s: f64,
     /// How much of it has delayed the run.
     delay_s: f64,
-    /// The real waits, and the latest reason for one.
+    open_calls: usize,
+    /// The real waits, how much of them has delayed the run, and the latest reason for one.
     waited_s: f64,
+    wait_delay_s: f64,
     last_wait: Option<Obstacle>,
 }
 
 impl LeftOut {
     /// Adds CPU time that was used at the simulated time `now_s`.
-    ///
-    /// Computing delays the thread that does it, and none of the calls that are open. So with nine open calls, a second
-    /// of it delays the run by a tenth of a second.
     pub(super) fn add_computing(&mut self, seconds: f64, traffic: Traffic, now_s: f64) {
         self.spent_s += seconds;
+        self.open_calls = traffic.open_calls;
         if self.start_up_s.is_some() {
             self.busy_s += seconds;
-            self.delay_s += seconds / (1 + traffic.open_calls) as f64;
+            self.delay_s += self.delay_by(seconds);
         } else if traffic.exchanges > 0 {
             self.start_up_s = Some(self.spent_s);
             self.first_call_s = now_s;
             self.waited_s = 0.0;
+            self.wait_delay_s = 0.0;
         }
 
         if traffic.exchanges != self.exchanges {
@@ -60,7 +61,14 @@ impl LeftOut {
     pub(super) fn add_wait(&mut self, seconds: f64, obstacle: Obstacle) {
         self.spent_s += seconds;
         self.waited_s += seconds;
+        self.wait_delay_s += self.delay_by(seconds);
         self.last_wait = Some(obstacle);
+    }
+
+    /// Computing or a tool delays its own thread, and none of the calls that are open. So with nine open calls, a
+    /// second of it delays the run by a tenth of a second.
+    fn delay_by(&self, seconds: f64) -> f64 {
+        seconds / (1 + self.open_calls) as f64
     }
 
     /// Returns why the clock must flow. The run is expected to go on for at least `call_s`.
@@ -79,7 +87,7 @@ impl LeftOut {
 
     /// Returns the seconds by which the clock must advance when it starts to flow.
     pub(super) fn owed_seconds(&self) -> f64 {
-        if self.start_up_s.is_some() { self.delay_s.max(0.0) + self.waited_s } else { self.spent_s.max(0.0) }
+        if self.start_up_s.is_some() { self.delay_s.max(0.0) + self.wait_delay_s } else { self.spent_s.max(0.0) }
     }
 
     pub(super) fn outside_calls(&self) -> OutsideCalls {
@@ -143,6 +151,16 @@ mod tests {
         let mut left_out = after_start_up(1.0);
         left_out.add_computing(9.0, traffic(2, 999), 10.0);
         assert_eq!(left_out.excess(10.0, 5.0), COMPUTING);
+    }
+
+    #[test]
+    fn tool_of_one_agent_does_not_delay_the_others() {
+        let mut left_out = after_start_up(1.0);
+        left_out.add_computing(0.0, traffic(5, 3), 1.0);
+        left_out.add_wait(1.0, Obstacle::UnknownWait);
+
+        assert_eq!(left_out.excess(1.0, 1.0), Some(FlowCause::Obstacle(Obstacle::UnknownWait)));
+        assert_eq!(left_out.owed_seconds().to_bits(), 0.25_f64.to_bits());
     }
 
     #[test]

@@ -102,7 +102,7 @@ impl FaultReport<'_> {
             sentences.push(format!("It recovers from {}.", listed(&recovered)));
         }
         if !reported.is_empty() {
-            sentences.push(format!("Under {}, it fails or prints a message.", listed(&reported)));
+            sentences.push(format!("Under {}, it fails or writes something new.", listed(&reported)));
         }
         sentences.extend(self.findings.most_expensive().map(|run| self.describe_expense(run)));
         sentences
