@@ -182,7 +182,8 @@ impl Progress {
         let rate = done as f64 / seconds;
         let of_total = total.map_or(String::new(), |total| format!(" of {total}"));
         let suffix = self.suffix.lock().map_or(String::new(), |suffix| suffix.clone());
-        format!("{done}{of_total} {}, {rate:.0} per second{time_left}{suffix}", self.unit)
+        let speed = if rate >= 1.0 { format!(", {rate:.0} per second") } else { String::new() };
+        format!("{done}{of_total} {}{speed}{time_left}{suffix}", self.unit)
     }
 
     /// Reports `done` out of `total` points as finished.

@@ -109,9 +109,10 @@ impl Findings {
         Some(run.cost? - clean).filter(|&added| added > NOTABLE_COST_SHARE * clean)
     }
 
-    /// Returns the run that has lost the most time, among those that end with the exit code 0.
+    /// Returns the run that has lost the most time, among those that end with the exit code 0 and hide no loss.
     pub fn most_expensive(&self) -> Option<&FaultyRun> {
         let survivors = self.runs.iter().filter(|run| run.exit_code == Some(0) && run.is_tested());
+        let survivors = survivors.filter(|run| !matches!(run.verdict.behaviour, Behaviour::Ignores));
         let delays = survivors.map(|run| (run, run.seconds - self.clean_runs[run.clean].seconds));
         let worst = delays.rev().max_by(|(_, one), (_, other)| one.total_cmp(other));
         worst.filter(|&(_, seconds)| seconds >= NOTABLE_SECONDS).map(|(run, _)| run)
