@@ -149,6 +149,20 @@ WEAK = {
         "repeats",
         "error burst down hang",
     ),
+    "conversation restarted": (
+        """
+        def converse(item):
+            request = body("prose", item)
+            for turn in range(3):
+                reply = urllib.request.urlopen(CHAT, json.dumps(request).encode(), 30)
+                message = json.load(reply)["choices"][0]["message"]
+                request["messages"] += [message, dict(role="user", content=f"Add detail {turn}.")]
+            return message["content"]
+        batch(lambda item: retry(lambda: converse(item)))
+        """,
+        "repeats",
+        "error hang",
+    ),
     "nested retries": ("batch(lambda item: retry(lambda: careful(item)))", "repeats", "down"),
     "saved only at the end": (
         """

@@ -149,8 +149,17 @@ impl Comparison<'_> {
         // The program may have noted the failure in a database.
         let has_unread_file = self.run.observation.files.iter().any(|file| file.text.is_none());
         if self.has_lost_reply() {
-            if output.has_new_message(&clean) {
-                return Verdict::new(Behaviour::Warns, Vec::new());
+            let warns = if self.kind == FaultKind::Empty {
+                output.has_new_message_except_null(&clean)
+            } else {
+                output.has_new_message(&clean)
+            };
+            if warns {
+                let mut verdict = Verdict::new(Behaviour::Warns, Vec::new());
+                if self.kind.breaks_stream() && !self.faulty.text.is_empty() && output.has_reply(&self.faulty.text) {
+                    verdict.doubtful_warning = output.only_changed_count(&clean);
+                }
+                return verdict;
             }
             let symptom = if self.kind.breaks_stream() { Symptom::HidesBrokenStream } else { Symptom::HidesFailure };
             return Verdict::new(Behaviour::Ignores, if has_unread_file { Vec::new() } else { vec![symptom] });

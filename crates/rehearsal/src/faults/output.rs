@@ -86,16 +86,40 @@ impl<'a> Output<'a> {
         self.phrases.has_reply(reply)
     }
 
-    /// Returns true if the program has written something of its own that the clean run lacks.
-    pub(super) fn has_new_message(&self, clean: &Output<'_>) -> bool {
-        let known: BTreeSet<&[Word]> = clean.lines.iter().map(|line| &line.content.label[..]).collect();
+    /// Returns the lines in which the program has written something of its own that the clean run lacks.
+    fn new_messages(&self, clean: &Output<'_>, ignored: &[Word]) -> Vec<&Line<'a>> {
+        let label_of = |line: &Line<'_>| -> Vec<Word> {
+            line.content.label.iter().copied().filter(|word| !ignored.contains(word)).collect()
+        };
+        let known: BTreeSet<Vec<Word>> = clean.lines.iter().map(label_of).collect();
         // A new file, such as `failed/3.txt`, is a message too.
         let is_known = |line: &Line<'_>| {
-            let label = &line.content.label[..];
-            known.contains(label)
-                || (line.is_bare && (label.is_empty() || known.iter().any(|it| it.starts_with(label))))
+            let label = label_of(line);
+            known.contains(&label)
+                || label.is_empty()
+                || (line.is_bare && known.iter().any(|it| it.starts_with(&label)))
         };
-        !self.lines.iter().all(is_known)
+        self.lines.iter().filter(|line| !is_known(line)).collect()
+    }
+
+    pub(super) fn has_new_message(&self, clean: &Output<'_>) -> bool {
+        !self.new_messages(clean, &[]).is_empty()
+    }
+
+    /// The same, but a reply without text may have been printed as `None`.
+    pub(super) fn has_new_message_except_null(&self, clean: &Output<'_>) -> bool {
+        !self.new_messages(clean, &words("None null undefined")).is_empty()
+    }
+
+    /// Returns a new message if all of them differ from lines of the clean run only in their numbers.
+    pub(super) fn only_changed_count(&self, clean: &Output<'_>) -> Option<ChangedLine> {
+        let without_digits = |line: &Line<'_>| line.text.replace(|letter: char| letter.is_ascii_digit(), "");
+        let known: BTreeMap<String, &str> = clean.lines.iter().map(|line| (without_digits(line), line.text)).collect();
+        let changes = self.new_messages(clean, &[]).into_iter().map(|line| {
+            let before = known.get(&without_digits(line))?;
+            Some(ChangedLine::Replaced { clean: (*before).to_owned(), now: line.text.to_owned() })
+        });
+        changes.collect::<Option<Vec<_>>>()?.into_iter().next()
     }
 
     fn results(&self) -> impl Iterator<Item = &Line<'a>> {

@@ -1,4 +1,6 @@
 //! Chooses the call that gets each fault: in each step, the one that ended first in the clean run.
+//!
+//! In a conversation, a later turn is preferred. It runs the same code, and also has finished turns to lose.
 
 use std::collections::BTreeSet;
 
@@ -44,7 +46,7 @@ impl Plan {
             let planned = plan.faults.len();
             let mut reason = Skip::NoCall;
             for &step in steps.iter().filter(|step| selection.has(kind, step)) {
-                match target(kind, step, clean, has_real_clock) {
+                match target(kind, step, [clean, second], has_real_clock) {
                     Ok(call) => {
                         let is_stable = second.calls().iter().any(|other| other.id == call.id);
                         if !is_stable && !plan.unstable_steps.contains(&call.step) {
@@ -69,15 +71,24 @@ impl Plan {
     }
 }
 
-fn target<'a>(kind: FaultKind, step: &str, clean: &'a SeenRun, has_real_clock: bool) -> Result<&'a LoggedCall, Skip> {
+fn target<'a>(
+    kind: FaultKind,
+    step: &str,
+    [clean, second]: [&'a SeenRun; 2],
+    has_real_clock: bool,
+) -> Result<&'a LoggedCall, Skip> {
     let failures = clean.calls().iter().filter(|call| call.answer == Answer::RecordedFailure);
     let failed: BTreeSet<u64> = failures.map(|call| call.id.request).collect();
     let mut calls: Vec<&LoggedCall> = clean.finished().filter(|call| call.step == step).collect();
-    // A request that failed in the recording has already used up some of its retries.
-    calls.sort_by(|one, other| {
-        let [one_failed, other_failed] = [one, other].map(|call| failed.contains(&call.id.request));
-        one_failed.cmp(&other_failed).then(one.end_s.total_cmp(&other.end_s))
-    });
+    let first_turn = calls.iter().map(|call| call.turn).min().unwrap_or(0);
+    let repeated: BTreeSet<u64> = second.calls().iter().map(|call| call.id.request).collect();
+    let rank = |call: &LoggedCall| {
+        // A request that failed in the recording has already used up some of its retries.
+        let has_failed = failed.contains(&call.id.request);
+        let is_later_turn = call.turn > first_turn && repeated.contains(&call.id.request);
+        (has_failed, !is_later_turn)
+    };
+    calls.sort_by(|one, other| rank(one).cmp(&rank(other)).then(one.end_s.total_cmp(&other.end_s)));
 
     let mut calls = calls.into_iter();
     match kind {

@@ -1,7 +1,7 @@
 use super::judge::{SeenRun, judge, unstable_line};
 use super::plan::{Plan, Selection};
 use super::words::words;
-use super::{ProblemKind, Skip, Symptom};
+use super::{Behaviour, ProblemKind, Skip, Symptom};
 use crate::replies::{Answer, CallId, CallLog, FaultKind, LoggedCall};
 use crate::runner::{ChangedFile, Ending, Observation};
 
@@ -18,6 +18,7 @@ fn logged(item: usize, answer: Answer) -> LoggedCall {
         step: "summarise".to_owned(),
         place: None,
         model: "m".to_owned(),
+        turn: 0,
         reply: item,
         answer,
         is_stream: false,
@@ -224,4 +225,47 @@ fn plan_takes_the_first_call_if_the_prompts_change() {
 
     assert_eq!(plan.faults[0].call, None);
     assert_eq!(plan.unstable_steps, ["summarise"]);
+}
+
+#[test]
+fn plan_takes_a_later_turn_of_a_conversation_if_its_prompt_repeats() {
+    let selection = Selection(vec![(FaultKind::Error, None)]);
+    let mut calls = whole(0..4);
+    calls[0].turn = 2;
+    calls[1].turn = 1;
+    let clean = run(calls, 0, "");
+    let chosen = |second: &SeenRun| Plan::new(&selection, &clean, second, false).faults[0].call.unwrap().request;
+
+    assert_eq!(chosen(&clean), 1);
+    assert_eq!(chosen(&run(whole(2..4), 0, "")), 3);
+}
+
+/// The first item gets this text instead of its reply.
+fn damaged(text: &str) -> Vec<LoggedCall> {
+    [vec![LoggedCall { text: text.to_owned(), ..logged(0, Answer::Damaged) }], whole(1..4)].concat()
+}
+
+#[test]
+fn null_in_the_place_of_an_empty_reply_is_no_warning() {
+    let clean = run(whole(0..4), 0, "kettle: {0}\ntoaster: {1}");
+    for (stdout, is_ignored) in [("kettle: None\ntoaster: {1}", true), ("kettle: no text\ntoaster: {1}", false)] {
+        let faulty = SeenRun { successes: 4, failures: 0, ..run(damaged(""), 0, stdout) };
+        let verdict = judge(FaultKind::Empty, &clean, true, &faulty, &|_| None);
+        assert_eq!(matches!(verdict.behaviour, Behaviour::Ignores), is_ignored, "{stdout}");
+    }
+}
+
+#[test]
+fn half_a_stream_beside_a_changed_count_is_in_doubt() {
+    let clean = run(whole(0..4), 0, "{0}\n{1}\nWrote 18 words");
+    for (stdout, is_in_doubt) in [
+        ("The kettle leaks at its\n{1}\nWrote 13 words", true),
+        ("The kettle leaks at its\n{1}\nWrote 13 words\nOne is incomplete", false),
+        ("{1}\nWrote 8 words", false),
+    ] {
+        let verdict =
+            judge(FaultKind::Cut, &clean, true, &run(damaged("The kettle leaks at its"), 0, stdout), &|_| None);
+        assert!(verdict.symptoms.is_empty());
+        assert_eq!(verdict.doubtful_warning.is_some(), is_in_doubt, "{stdout}");
+    }
 }

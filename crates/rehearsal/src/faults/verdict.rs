@@ -111,11 +111,13 @@ pub struct Verdict {
     pub long_timeout_s: Option<f64>,
     /// A line that changes with the order of the replies. It may only count or time them, so it is not a problem.
     pub doubtful_change: Option<ChangedLine>,
+    /// The program has kept a part of a stream, and only this count has changed. It may count words, or failures.
+    pub doubtful_warning: Option<ChangedLine>,
 }
 
 impl Verdict {
     pub(super) fn new(behaviour: Behaviour, symptoms: Vec<Symptom>) -> Verdict {
-        Verdict { behaviour, symptoms, long_timeout_s: None, doubtful_change: None }
+        Verdict { behaviour, symptoms, long_timeout_s: None, doubtful_change: None, doubtful_warning: None }
     }
 
     pub(super) fn untested(reason: Untested) -> Verdict {

@@ -41,6 +41,8 @@ pub struct LoggedCall {
     /// The innermost frame of the program's own code.
     pub place: Option<Frame>,
     pub model: String,
+    /// The number of the model's earlier turns in the conversation.
+    pub turn: u32,
     /// The position of its reply in the file.
     pub reply: usize,
     pub answer: Answer,
@@ -166,6 +168,7 @@ impl Injector {
             step: step.to_owned(),
             place: request.code.first().cloned(),
             model: reply.model.clone(),
+            turn: request.turn,
             reply: position,
             answer: if reply.failed { Answer::RecordedFailure } else { Answer::Whole },
             is_stream: STREAM_TYPES.iter().any(|kind| reply.content_type.starts_with(kind)),

@@ -171,6 +171,13 @@ pub(super) fn notes(findings: &Findings, selection: &Selection, file: &ReplyFile
     if let Some((run, change)) = runs.iter().find_map(|run| Some((run, run.verdict.doubtful_change.as_ref()?))) {
         texts.push(format!("if {}, this line of the output changes: {}", condition(run), quoted(change)));
     }
+    if let Some((run, change)) = runs.iter().find_map(|run| Some((run, run.verdict.doubtful_warning.as_ref()?))) {
+        texts.push(format!(
+            "if {}, the program keeps a part of the reply and exits with 0, and only a number changes in {}",
+            condition(run),
+            quoted(change)
+        ));
+    }
     texts.extend(
         findings.clean_runs.iter().map(notes_on_clean_run).find(|notes| !notes.is_empty()).into_iter().flatten(),
     );
