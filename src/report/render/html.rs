@@ -29,7 +29,7 @@ th,td{padding:.2em .25em;white-space:normal}td.n{white-space:nowrap}}a{color:inh
 /// The header, the cards and the type of a whole page.
 const FRAME: &str = include_str!("page.css");
 /// The script that every page with a chart has.
-const SAVE_CHARTS: &str = include_str!("save_charts.js");
+const SAVE_CHARTS: &str = concat!(include_str!("save_charts.js"), "addSaveButtonsToPage();\n");
 
 /// Every page starts with this text, which ends inside its security policy.
 pub(crate) const PAGE_START: &str = "<!DOCTYPE html>\n<html lang=\"en\">\n<head><meta charset=\"utf-8\"/>\

@@ -1,11 +1,13 @@
-// Gives each chart of a page two buttons, which save it as SVG or PNG.
+// Gives a chart two buttons, which save it as SVG or PNG. The pages of `--html` and the playground share this file.
 // A chart takes its styles from the page, so the saved copy gets them as attributes.
 
 /** The inherited properties that charts use. */
 const PROPERTIES = [
   'fill', 'fill-opacity', 'stroke', 'stroke-width', 'stroke-opacity', 'stroke-dasharray', 'stroke-linecap', 'stroke-linejoin',
-  'paint-order', 'font-family', 'font-size', 'font-style', 'font-weight', 'text-anchor', 'dominant-baseline',
+  'paint-order', 'font-family', 'font-size', 'font-style', 'font-weight', 'text-anchor', 'dominant-baseline', 'visibility',
 ];
+/** The properties that are not inherited, with their initial values. */
+const OWN_PROPERTIES = { opacity: '1', 'vector-effect': 'none' };
 const MARGIN = 12;
 const LINE_HEIGHT = 18;
 /** The width of a legend's sample, and of the gap after it. */
@@ -37,7 +39,10 @@ function styledCopy(original, inherited) {
     if (value !== inherited?.getPropertyValue(name)) copy.setAttribute(name, value.replace(/^url\("?[^#]*#([^")]*)"?\)/, 'url(#$1)'));
     else copy.removeAttribute(name);
   }
-  if (style.opacity !== '1') copy.setAttribute('opacity', style.opacity);
+  for (const [name, initial] of Object.entries(OWN_PROPERTIES)) {
+    if (style.getPropertyValue(name) !== initial) copy.setAttribute(name, style.getPropertyValue(name));
+  }
+  if (style.display === 'none') copy.setAttribute('display', 'none');
   copy.removeAttribute('class');
 
   for (const child of original.childNodes) {
@@ -48,10 +53,10 @@ function styledCopy(original, inherited) {
 }
 
 /** Adds the patterns that a picture uses, but that are defined elsewhere in the page. */
-function addPatterns(/** @type {Element} */ picture) {
+function addPatterns(/** @type {Element} */ picture, /** @type {Document | ShadowRoot} */ root) {
   const fills = [...picture.querySelectorAll('[fill^="url(#"]')].map((shape) => shape.getAttribute('fill') ?? '');
   for (const id of new Set(fills.map((fill) => fill.slice('url(#'.length, -1)))) {
-    const pattern = document.getElementById(id);
+    const pattern = root.getElementById(id);
     if (pattern && !picture.querySelector(`#${id}`)) append(picture, 'defs', {}).append(styledCopy(pattern));
   }
 }
@@ -61,9 +66,19 @@ function surroundings(/** @type {Element} */ chart) {
   if (chart.id === 'plot') {
     return { titles: [...document.querySelectorAll('#where, #advice')], entries: [...document.querySelectorAll('#legend > *')] };
   }
-  const figure = chart.closest('figure');
-  const before = (chart.closest('.grid') ?? figure)?.previousElementSibling;
-  return { titles: [...(figure?.querySelectorAll('figcaption') ?? [])], entries: before?.matches('ul.key') ? [...before.children] : [] };
+  const titles = [...(chart.closest('figure')?.querySelectorAll('figcaption') ?? [])];
+  const outer = chart.closest('.grid') ?? chart.closest('figure');
+  const beside = [outer?.previousElementSibling, ...(chart.parentNode?.children ?? [])];
+  const key = beside.find((element) => element?.matches('ul.key, ul.legend'));
+  return { titles, entries: [...(key?.children ?? [])] };
+}
+
+/** Returns a copy of the sample before an entry of a legend. It is a drawing, or a dot that the style sheet adds. */
+function sampleOf(/** @type {Element} */ entry, /** @type {Element} */ picture) {
+  const drawing = entry.querySelector('svg');
+  if (drawing) return styledCopy(drawing);
+  const dot = getComputedStyle(entry, '::before');
+  return dot.content === '""' ? append(picture, 'circle', { cx: 12, cy: 6, r: 5, fill: dot.backgroundColor }) : null;
 }
 
 /**
@@ -77,15 +92,15 @@ function addTexts(picture, entries, top, width) {
   let y = top;
 
   for (const entry of entries) {
-    const sample = entry.querySelector('svg');
-    const indent = sample ? SAMPLE_WIDTH + SAMPLE_GAP : 0;
     const text = entry.textContent.trim();
     if (!text) continue;
+    const sample = sampleOf(entry, picture);
+    const indent = sample ? SAMPLE_WIDTH + SAMPLE_GAP : 0;
     if (y === top || !sample || x + indent + ruler.measureText(text).width > width) {
       x = MARGIN;
       y += LINE_HEIGHT;
     }
-    if (sample) append(picture, 'g', { transform: `translate(${x} ${y - 10})` }).append(styledCopy(sample));
+    if (sample) append(picture, 'g', { transform: `translate(${x} ${y - 10})` }).append(sample);
     x += indent;
 
     let line = null;
@@ -124,7 +139,7 @@ function standalone(/** @type {SVGSVGElement} */ chart) {
   const width = Math.ceil(chartWidth + 2 * MARGIN);
   const height = Math.ceil(Math.max(top + chartHeight + MARGIN, addTexts(picture, entries, top + chartHeight, chartWidth)));
   for (const [name, value] of Object.entries({ width, height, viewBox: `0 0 ${width} ${height}` })) picture.setAttribute(name, String(value));
-  addPatterns(picture);
+  addPatterns(picture, /** @type {Document | ShadowRoot} */ (chart.getRootNode()));
   return { text: new XMLSerializer().serializeToString(picture), width, height };
 }
 
@@ -160,15 +175,23 @@ function saveButton(chart, format, convert) {
   return button;
 }
 
-for (const chart of /** @type {NodeListOf<SVGSVGElement>} */ (document.querySelectorAll('svg[role=img], svg#plot'))) {
+/** @type {(chart: SVGSVGElement) => HTMLElement} */
+export function saveButtons(chart) {
   const buttons = Object.assign(document.createElement('div'), { className: 'save' });
   buttons.append(saveButton(chart, 'SVG', toSvg), saveButton(chart, 'PNG', toPng));
-  if (chart.id === 'plot') {
-    document.getElementById('legend')?.after(buttons);
-  } else {
-    // In a grid, the chart and its buttons have to share one cell.
-    const frame = Object.assign(document.createElement('div'), { className: 'savable' });
-    chart.replaceWith(frame);
-    frame.append(chart, buttons);
+  return buttons;
+}
+
+/** A page of `--html` calls this once. */
+export function addSaveButtonsToPage() {
+  for (const chart of /** @type {NodeListOf<SVGSVGElement>} */ (document.querySelectorAll('svg[role=img], svg#plot'))) {
+    if (chart.id === 'plot') {
+      document.getElementById('legend')?.after(saveButtons(chart));
+    } else {
+      // In a grid, the chart and its buttons have to share one cell.
+      const frame = Object.assign(document.createElement('div'), { className: 'savable' });
+      chart.replaceWith(frame);
+      frame.append(chart, saveButtons(chart));
+    }
   }
 }
