@@ -86,6 +86,44 @@ fn tracks_are_offered_with_the_words_that_suggest_them() {
 }
 
 #[test]
+fn tracks_with_different_owners_overlap() {
+    for (first, second) in [
+        ("Lane A (owner: Alice)", "Lane B (owner: Bob)"),
+        ("Backend lane\n**Owner:** Alice", "Frontend lane\nAssignee: Bob"),
+    ] {
+        let plan = read(&format!("# P\n## {first}\n- [ ] a\n- [ ] b\n## {second}\n- [ ] c\n## Release\n- [ ] d\n"));
+        assert_eq!((shape(&plan).as_str(), plan.warnings()), ("1 2<1 3 4<2,3", &[][..]), "{first}");
+    }
+}
+
+#[test]
+fn work_of_different_owners_is_offered_as_tracks() {
+    for (text, tracks) in [
+        ("# P\n## Backend (owner: Alice)\n- [ ] a\n- [ ] b\n## Frontend (owner: Bob)\n- [ ] c\n", "1 2<1 3"),
+        ("# P\n## Backend lane\n- [ ] a\n- [ ] b\n## Frontend lane\n- [ ] c\n", "1 2<1 3"),
+        ("# P\n- [ ] a (@alice)\n- [ ] b (@bob)\n- [ ] c (@alice)\n", "1 2 3<1"),
+        ("# P\n\n| id | task | owner |\n|-|-|-|\n| 1 | a | Alice |\n| 2 | b | Bob |\n| 3 | c | Bob |\n", "1 2 3<2"),
+    ] {
+        assert_eq!(shape(&read(text)), "1 2<1 3<2", "{text}");
+        assert!(warnings(text).contains("try --reading tracks"), "{text}{}", warnings(text));
+        assert_eq!(shape(&read_as(text, Reading::Tracks)), tracks, "{text}");
+    }
+}
+
+#[test]
+fn owners_of_phases_and_a_single_owner_suggest_no_tracks() {
+    for (first, second) in [
+        ("Phase 1 (owner: Alice)", "Phase 2 (owner: Bob)"),
+        ("Backend (owner: Alice)", "Frontend (owner: alice)"),
+        ("Backend (owner: Alice)", "Frontend (owner: TBD)"),
+        ("Backend (@types/node)", "Frontend (@types/react)"),
+    ] {
+        let plan = read(&format!("# P\n## {first}\n- [ ] a\n## {second}\n- [ ] b\n"));
+        assert_eq!((shape(&plan).as_str(), plan.warnings()), ("1 2<1", &[][..]), "{second}");
+    }
+}
+
+#[test]
 fn forecast_calls_file_order_assumed_and_shows_parallel_work_beside_it() {
     let findings = |text: &str| {
         let found = brooks("forecast - -r 10 --max-agents 2 --task-time 30m --format json").stdin(text.as_bytes());

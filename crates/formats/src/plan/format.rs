@@ -122,7 +122,8 @@ pub enum Reading {
     Independent,
     /// Neighbouring tasks of a section may overlap if they name different files.
     Lanes,
-    /// Markdown: neighbouring sections such as "Track A" or "Agent 1" may overlap, and the tasks of each run in order.
+    /// Markdown: neighbouring sections such as "Track A" or "Agent 1" may overlap, and so may the work of different
+    /// owners. The tasks of each run in order.
     Tracks,
 }
 

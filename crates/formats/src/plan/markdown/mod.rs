@@ -25,6 +25,7 @@ mod markers;
 pub(super) mod names;
 mod nesting;
 pub(super) mod order;
+mod owners;
 mod parallel;
 mod rivals;
 mod sets;

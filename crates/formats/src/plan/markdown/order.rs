@@ -177,6 +177,15 @@ impl<'a> Sequencer<'_, 'a> {
         self.lane_of(entry).map(|lane| OutlineIndex(lane.group))
     }
 
+    /// Divides the leaves of a group into its lanes. The lanes of owners may alternate in the file.
+    fn lanes_in(&self, group: &[DraftIndex]) -> Vec<Vec<DraftIndex>> {
+        let mut lanes: BTreeMap<Option<usize>, Vec<DraftIndex>> = BTreeMap::new();
+        for &leaf in group {
+            lanes.entry(self.lane_of(leaf).map(|lane| lane.head)).or_default().push(leaf);
+        }
+        lanes.into_values().collect()
+    }
+
     /// Returns the position of the first leaf that does not come before `node`.
     fn position_of(&self, node: OutlineIndex) -> LeafPosition {
         LeafPosition(self.leaves.partition_point(|&leaf| self.node_of(leaf) < node))
@@ -366,8 +375,8 @@ impl Sequencer<'_, '_> {
         for group in open_leaves.chunk_by(|&a, &b| self.group_of(a) == self.group_of(b)) {
             let assumed_count = draft.assumed.len();
             let mut ends = Vec::new();
-            for lane in group.chunk_by(|&a, &b| self.lane_of(a) == self.lane_of(b)) {
-                ends.extend(self.place_in_lane(draft, &earlier, lane, &awaited));
+            for lane in self.lanes_in(group) {
+                ends.extend(self.place_in_lane(draft, &earlier, &lane, &awaited));
             }
 
             // Once a task of the group waits for the earlier tasks, later tasks need not.
@@ -458,7 +467,7 @@ impl Sequencer<'_, '_> {
     fn chain_phase(&self, draft: &mut Draft, mut previous: Vec<DraftIndex>, leaves: &[DraftIndex]) -> Vec<DraftIndex> {
         for group in leaves.chunk_by(|&a, &b| self.group_of(a) == self.group_of(b)) {
             let mut ends = Vec::new();
-            for lane in group.chunk_by(|&a, &b| self.lane_of(a) == self.lane_of(b)) {
+            for lane in self.lanes_in(group) {
                 // A plan with too many dependencies is refused later.
                 if draft.assumed.len() <= MAX_DEPENDENCIES && lane.iter().any(|leaf| leaf.counts(draft)) {
                     let stages: Vec<&[DraftIndex]> = lane.chunk_by(|&a, &b| self.may_overlap(draft, a, b)).collect();
@@ -547,7 +556,7 @@ impl Sequencer<'_, '_> {
             "tasks run in file order"
         });
         draft.has_sections = true;
-        draft.has_tracks = self.tasks.iter().any(|&task| parallel::track_of(self.outline, task).is_some());
+        draft.has_tracks = parallel::has_tracks(self.outline, self.tasks);
         draft.states_stages = self.leaves.iter().all(|&leaf| self.lane_of(leaf).is_some());
     }
 

@@ -2,11 +2,15 @@
 //!
 //! A *group* is a heading whose parts run side by side, such as "Wave 2" or "Phase 2 (3 agents in parallel)". Each part
 //! is a *lane*: a task with its subtasks, or a subsection. A *track* is a heading such as "Track A" or "Agent 1", which
-//! names one worker's share. Groups order the tasks. Tracks and prose are only *hints*, which suggest another reading.
+//! names one worker's share, or the parts of a section that have one owner. Groups order the tasks. Tracks and prose are
+//! only *hints*, which suggest another reading, unless the tracks have both such a heading and different owners.
+
+use std::collections::BTreeMap;
 
 use crate::plan::draft::ParallelHint;
 use crate::plan::format::Reading;
 use crate::plan::markdown::describe::shortened;
+use crate::plan::markdown::owners::{self, Owner};
 use crate::plan::markdown::{Outline, OutlineKind, OutlineNode, words};
 
 const PARALLEL: &str = "parallel|parallelizable|parallelisable|parallelized|concurrent|concurrently|simultaneously|\
@@ -46,18 +50,69 @@ pub(super) fn lanes(outline: &Outline<'_>, tasks: &[usize], reading: Reading) ->
     let is_group: Vec<bool> = nodes.map(|(index, node)| index != outline.title && starts_group(node)).collect();
 
     let mut lanes = Vec::new();
-    for &task in tasks {
+    for (&task, owned) in tasks.iter().zip(OwnedLanes::new(outline, tasks).lanes) {
         let mut path: Vec<usize> = std::iter::once(task).chain(outline.ancestors(task)).collect();
         path.reverse();
 
         let mut groups = (0..path.len()).filter(|&step| is_group[path[step]]);
         let mut lane = groups.find_map(|step| lane_in(outline, tasks, path[step], &path[step + 1..]));
-        if lane.is_none() && reading == Reading::Tracks {
-            lane = track_of(outline, task).map(|head| GroupLane { group: outline.nodes[head].parent, head });
+        let track = track_of(outline, task).map(|head| GroupLane { group: outline.nodes[head].parent, head });
+        let is_owned_track = track.zip(owned).is_some_and(|(track, owned)| track.group == owned.group);
+        if is_owned_track {
+            lane = lane.or(owned);
+        } else if reading == Reading::Tracks {
+            lane = lane.or(track).or(owned);
         }
         lanes.push(lane);
     }
     lanes
+}
+
+/// The lanes that owners form. The parts of a section form one lane for each owner, if they have several.
+struct OwnedLanes {
+    /// The lane of each task. Its head is the owner's first part.
+    lanes: Vec<Option<GroupLane>>,
+    /// The first owner who differs from an earlier one of the same section.
+    second_owner: Option<Owner>,
+}
+
+impl OwnedLanes {
+    fn new(outline: &Outline<'_>, tasks: &[usize]) -> OwnedLanes {
+        let mut heads: BTreeMap<usize, BTreeMap<String, usize>> = BTreeMap::new();
+        let mut lanes = Vec::new();
+        let mut second_owner = None;
+        for &task in tasks {
+            let Some((part, owner)) = owned_part(outline, tasks, task) else {
+                lanes.push(None);
+                continue;
+            };
+            let group = outline.nodes[part].parent;
+            let heads_by_owner = heads.entry(group).or_default();
+            let head = *heads_by_owner.entry(owner.name.clone()).or_insert(part);
+            lanes.push(Some(GroupLane { group, head }));
+            if heads_by_owner.len() > 1 {
+                second_owner.get_or_insert(owner);
+            }
+        }
+
+        for lane in &mut lanes {
+            lane.take_if(|lane| heads[&lane.group].len() == 1);
+        }
+        OwnedLanes { lanes, second_owner }
+    }
+}
+
+/// Returns the outermost node that is or holds `task` and has an owner. Phases follow each other, whoever owns them.
+fn owned_part(outline: &Outline<'_>, tasks: &[usize], task: usize) -> Option<(usize, Owner)> {
+    let enclosing = std::iter::once(task).chain(outline.ancestors(task));
+    let parts = enclosing.filter(|&node| node != outline.title && !is_phase(&outline.nodes[node]));
+    parts.filter_map(|node| Some((node, owners::owner(outline, tasks, node)?))).last()
+}
+
+/// Returns true if `Reading::Tracks` finds lanes.
+pub(super) fn has_tracks(outline: &Outline<'_>, tasks: &[usize]) -> bool {
+    tasks.iter().any(|&task| track_of(outline, task).is_some())
+        || OwnedLanes::new(outline, tasks).second_owner.is_some()
 }
 
 /// Returns the lane of `group` that holds a task. `path` leads from a child of the group to that task.
@@ -71,19 +126,29 @@ fn lane_in(outline: &Outline<'_>, tasks: &[usize], group: usize, path: &[usize])
 
     // Waves follow each other, and so do the phases or groups under a title such as "Parallel work".
     let node = &outline.nodes[head];
-    let is_phase = node.is_heading() && words::is_phase_prefix(node.prefix()) && !is_track(node);
-    let follows_siblings = is_wave(node) || ((is_phase || starts_group(node)) && outline.nodes[group].label.is_none());
+    let follows_siblings =
+        is_wave(node) || ((is_phase(node) || starts_group(node)) && outline.nodes[group].label.is_none());
     (!follows_siblings).then_some(GroupLane { group, head })
 }
 
 /// Returns the outermost track that is or holds `task`.
-pub(super) fn track_of(outline: &Outline<'_>, task: usize) -> Option<usize> {
+fn track_of(outline: &Outline<'_>, task: usize) -> Option<usize> {
     let enclosing = std::iter::once(task).chain(outline.ancestors(task));
     enclosing.filter(|&node| node != outline.title && is_track(&outline.nodes[node])).last()
 }
 
+fn is_phase(node: &OutlineNode<'_>) -> bool {
+    node.is_heading() && words::is_phase_prefix(node.prefix()) && !is_track(node)
+}
+
 fn is_track(node: &OutlineNode<'_>) -> bool {
-    has_prefix(node, TRACKS) || has_prefix(node, POSSIBLE_TRACKS)
+    is_evident_track(node) || has_prefix(node, POSSIBLE_TRACKS)
+}
+
+/// Recognises "Track A" and "Backend lane".
+fn is_evident_track(node: &OutlineNode<'_>) -> bool {
+    let is_unnumbered_heading = node.is_heading() && node.label.is_none();
+    has_prefix(node, TRACKS) || (is_unnumbered_heading && words::noun(words::without_remark(node.text)) == "lane")
 }
 
 fn has_prefix(node: &OutlineNode<'_>, list: &str) -> bool {
@@ -120,8 +185,8 @@ fn is_about_parallel_tasks(clause: &str) -> bool {
         })
 }
 
-/// Returns the first words of the plan that suggest parallel work: a sentence, or else the title of one of several
-/// tracks.
+/// Returns the first words of the plan that suggest parallel work: a sentence, the title of one of several tracks, or
+/// the name of a second owner.
 pub(super) fn hint(outline: &Outline<'_>, tasks: &[usize]) -> Option<ParallelHint> {
     for line in &outline.lines {
         let node = &outline.nodes[line.node];
@@ -137,10 +202,13 @@ pub(super) fn hint(outline: &Outline<'_>, tasks: &[usize]) -> Option<ParallelHin
     }
 
     let tracks = tasks.iter().filter_map(|&task| track_of(outline, task));
-    let mut tracks = tracks.filter(|&track| has_prefix(&outline.nodes[track], TRACKS));
-    let first = tracks.next()?;
-    let node = &outline.nodes[first];
-    tracks.any(|track| track != first).then(|| quoted(node.line, node.text))
+    let mut tracks = tracks.filter(|&track| is_evident_track(&outline.nodes[track]));
+    if let Some(first) = tracks.next()
+        && tracks.any(|track| track != first)
+    {
+        return Some(quoted(outline.nodes[first].line, outline.nodes[first].text));
+    }
+    OwnedLanes::new(outline, tasks).second_owner.map(|owner| quoted(owner.line, &owner.statement))
 }
 
 fn suggests_overlap(sentence: &str, is_heading: bool) -> bool {
