@@ -53,7 +53,7 @@ pub(in crate::cli) struct ForecastArgs {
     /// Model whose prices apply [default: the one in --sessions, or claude-sonnet-5]
     #[arg(long, value_name = "NAME")]
     model: Option<String>,
-    /// Price table in place of the built-in one: YAML, LiteLLM or models.dev
+    /// Prices to add to the built-in ones: YAML, LiteLLM or models.dev
     #[arg(long, value_name = "FILE")]
     prices: Option<PathBuf>,
     /// Limits for the whole team: requests=50,input=450k,output=90k a minute; tokens=2M,cached if cache reads count; also

@@ -57,10 +57,10 @@ impl UsedBuiltIns {
         let built_ins = file.built_ins();
         let root = file.root();
 
-        // A workload with its own price table does not look its models up in the built-in table.
-        let has_own_table = root.get("workload.prices").is_some();
-        if !has_own_table {
-            for model in mentions.models.iter().filter(|model| built_ins.prices().find(model).is_some()) {
+        // The models in the workload's own table are not looked up in the built-in one.
+        let own_table = root.get("workload.prices").map_or_default(PriceFile::of_models);
+        for model in &mentions.models {
+            if own_table.find(model).is_none() && built_ins.prices().find(model).is_some() {
                 self.add_model(built_ins, model);
             }
         }
@@ -79,10 +79,10 @@ impl UsedBuiltIns {
         }
 
         // Recorded calls are billed at the list prices of their models, unless the scenario has prices of its own.
-        let uses_list_prices = !has_own_table && !states_prices;
         let recording = file.workflow().and_then(|workflow| workflow.recording());
-        if uses_list_prices && let Some(runs) = recording {
-            for model in runs.billed.models.keys().chain(runs.billed.embeddings.keys()) {
+        if !states_prices && let Some(runs) = recording {
+            let models = runs.billed.models.keys().chain(runs.billed.embeddings.keys());
+            for model in models.filter(|model| own_table.find(model).is_none()) {
                 self.add_model(built_ins, model);
             }
         }

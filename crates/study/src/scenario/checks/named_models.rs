@@ -11,15 +11,12 @@ use crate::spec::Spec;
 impl ScenarioFile {
     /// Returns a note for each model that is named with a reseller's prefix, but billed at its maker's list price.
     pub(crate) fn reseller_notes(&self) -> Vec<Note> {
-        if self.root().get("workload.prices").is_some() {
-            return Vec::new();
-        }
-
+        let table = self.recording_prices();
         let mut notes = Vec::new();
         for model in &Mentions::new(self).models {
             // A recording has its own note on the source of its prices.
             let is_recorded = self.recording().is_some_and(|runs| runs.billed.models.contains_key(model));
-            if !is_recorded && let Some(text) = self.built_ins().prices().reseller_note(model) {
+            if !is_recorded && let Some(text) = table.reseller_note(model) {
                 let text = format!("{text}; for other prices, set prices.input and prices.output instead of the model");
                 notes.push(Note::new("prices", text).with_key("prices.model"));
             }

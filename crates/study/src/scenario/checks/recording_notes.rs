@@ -22,23 +22,25 @@ impl ScenarioFile {
     pub fn recording_notes(&self) -> Vec<Note> {
         let Some(runs) = self.workflow().and_then(|workflow| workflow.recording()) else { return Vec::new() };
         let Some(notes) = &runs.notes else { return Vec::new() };
-        let stated_prices = self.root().get("workload.prices").map(PriceFile::of_models);
-        let is_repriced = self.root().key("prices").is_some();
-        let table = stated_prices.as_ref().unwrap_or(self.built_ins().prices());
-        let caveats = if is_repriced { Vec::new() } else { table.caveats(&runs.billed, "workload.prices") };
-        [notes.clone(), caveats].concat()
+        let mut notes = notes.clone();
+        if self.root().key("prices").is_none() {
+            let table = self.recording_prices();
+            notes.extend(table.fallback_note(&runs.billed).map(|text| Note::new("prices", text)));
+            notes.extend(table.caveats(&runs.billed, "workload.prices"));
+        }
+        notes
     }
 
     /// Returns the ledger of the recording. Its cost is that of `brooks replay`, whatever the scenario changes.
     #[doc(hidden)]
     pub fn ledger(&self) -> Option<Ledger> {
         let Some(runs) = self.recording() else { return self.rates()?.ledger.clone() };
-        let stated_prices = self.root().get("workload.prices").map(PriceFile::of_models);
-        let table = stated_prices.as_ref().unwrap_or(self.built_ins().prices());
+        let is_from_user = self.root().get("workload.prices").is_some();
+        let table = self.recording_prices();
 
         let mut ledger = Ledger::default();
         for trace in runs.traces.iter() {
-            table.add_to_ledger(trace, stated_prices.is_some(), &mut ledger);
+            table.add_to_ledger(trace, is_from_user, &mut ledger);
         }
         ledger.billed_rows += runs.other_rows.billed_rows;
         ledger.removed.add_all(&runs.other_rows.removed);
@@ -69,8 +71,7 @@ impl ScenarioFile {
     /// states. The cost is not compared if the scenario sets `prices`.
     pub(crate) fn check_bill(&self) -> BillCheck {
         let Some(runs) = self.workflow().and_then(|workflow| workflow.recording()) else { return BillCheck::default() };
-        let stated_prices = self.root().get("workload.prices").map(PriceFile::of_models);
-        let check = stated_prices.as_ref().unwrap_or(self.built_ins().prices()).check_bill(&runs.billed);
+        let check = self.recording_prices().check_bill(&runs.billed);
         if self.root().key("prices").is_some() { BillCheck { cost: None, ..check } } else { check }
     }
 }

@@ -1,6 +1,6 @@
 //! Copies a scenario with other values or axes, as `--set` gives them.
 
-use super::ScenarioFile;
+use super::{ScenarioFile, repricing};
 use crate::problem::{Problem, Problems};
 use crate::scenario::checks::hints;
 use crate::scenario::keys::{Expects, expected_at};
@@ -90,6 +90,9 @@ impl ScenarioFile {
     fn with_axis_node(&self, path: &str, axis: &Node) -> Result<ScenarioFile, Problems> {
         let mut root = self.root.clone();
         model_axis::remove_if_overriding(&self.file, &mut root, path);
+        if canonical(path) == "prices.model" {
+            repricing::replace_stated_prices(&mut root, axis);
+        }
         // A validated document is always a map.
         let NodeKind::Map(entries) = &mut root.kind else { return Ok(self.clone()) };
         if !entries.iter().any(|(key, _)| key.name == "sweep") {

@@ -11,7 +11,7 @@ use crate::scenario::axes::Axis;
 use crate::scenario::default_profile::TEAM_PROFILE;
 use crate::scenario::profile_chain::ProfileChain;
 use crate::scenario::syntax::node::Node;
-use crate::scenario::syntax::path::{canonical, put};
+use crate::scenario::syntax::path::{canonical, is_none, put};
 use crate::scenario::typed_setting::sections_first;
 
 /// The keys of `prices` that hold for any model.
@@ -71,6 +71,17 @@ impl ScenarioFile {
             sections.extend(keys.key("prices").map(|prices| (format!("roles.{}.prices", role.name), prices.clone())));
         }
         sections
+    }
+}
+
+/// Makes room for an `axis` of models: if the scenario states its prices in numbers, the first model replaces them.
+pub(super) fn replace_stated_prices(root: &mut Node, axis: &Node) {
+    let Some(prices) = root.key("prices").filter(|prices| prices.key("model").is_none()) else { return };
+    let has_numbers = prices.entries().iter().any(|(key, _)| !KEPT_KEYS.contains(&key.name.as_str()));
+    if has_numbers && let Some(first) = axis.items().iter().find(|model| !is_none(model)) {
+        root.remove("prices", &|key| !KEPT_KEYS.contains(&key));
+        // The section is a map, so it takes the key.
+        let _ = root.set("prices.model", first.clone());
     }
 }
 

@@ -41,7 +41,7 @@ pub(in crate::scenario) const MODELS: Key = key(
     "prices",
     Expects::MapOf("the name of a model", &MODEL_PRICES),
     "(the built-in table)",
-    "Prices of the models of a recorded workflow; --prices FILE sets them.",
+    "Prices of a recorded workflow's models, added to the built-in ones; --prices FILE sets them.",
 );
 pub(in crate::scenario) const ROLES: Key =
     key("roles", BY_ROLE, "(none)", "Changes to the calls of a workflow's roles.");

@@ -41,7 +41,7 @@ pub(super) struct RolePrices {
 }
 
 impl<'a> Resolver<'a> {
-    /// Returns `workload.prices`, or else the built-in table.
+    /// Returns the built-in table, with `workload.prices` added to it.
     pub(super) fn price_table(&self) -> Cow<'a, PriceFile> {
         price_table(self.root, self.built_ins)
     }
@@ -158,8 +158,8 @@ impl StepPricing {
     }
 }
 
-/// Returns the scenario's own prices of models, or else the built-in ones.
+/// Returns the built-in prices of models, with the scenario's own added to them.
 pub(in crate::scenario) fn price_table<'a>(root: &Node, built_ins: &'a BuiltIns) -> Cow<'a, PriceFile> {
     let own = root.get("workload.prices").map(PriceFile::of_models);
-    own.map_or(Cow::Borrowed(built_ins.prices()), Cow::Owned)
+    own.map_or(Cow::Borrowed(built_ins.prices()), |own| Cow::Owned(own.added_to(built_ins.prices())))
 }

@@ -83,7 +83,8 @@ pub fn price_lookup<'a>(
     built_in: &'a PriceFile,
 ) -> impl Fn(&str) -> Option<ModelPrices> + use<'a> {
     let uniform_prices = file.and_then(prices_for_all_models);
-    let workload_table = file.and_then(|file| file.root().get("workload.prices")).map(PriceFile::of_models);
+    let stated_models = file.and_then(|file| file.root().get("workload.prices"));
+    let workload_table = stated_models.map(|models| PriceFile::of_models(models).added_to(built_in));
     move |model| {
         let table = given_table.or(workload_table.as_ref()).unwrap_or(built_in);
         uniform_prices.clone().or_else(|| prices_in(table, model))
