@@ -9,6 +9,9 @@ use brooks::internal::scenario::library::no_files;
 use brooks::internal::simulation::Simulator;
 use brooks::internal::trace::{RunFacts, Trace, native};
 
+use crate::support::binary::brooks;
+use crate::support::files::project;
+
 /// The scenario `paper` with one of its parallel fractions, as `brooks run paper --agents N --architecture A --seed S`
 /// has it, with claims as in the paper; runs one after the other in one file.
 fn runs(sizes: &[u32], replications: u64) -> String {
@@ -64,4 +67,30 @@ fn book_recordings_are_reproducible() {
         assert!(shipped == made.as_bytes(), "docs/annex/runs/{name}: not what is made; BROOKS_BLESS=1 rewrites it");
     }
     crate::support::golden::check("../../docs/annex/board.steps.jsonl", &board());
+}
+
+#[test]
+#[ignore = "left to CI: simulates thousands of runs"]
+fn example_profile_beats_no_change_for_assigned_tasks() {
+    let folder = project(&[]);
+    let run = |line: &str| brooks(line).within(&folder).run().done();
+    for name in ["alone", "teams"] {
+        let file = format!("{name}.steps.jsonl.zst");
+        let shipped = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/annex/runs").join(&file);
+        std::fs::copy(shipped, folder.path().join(file)).unwrap();
+    }
+
+    run("calibrate alone.steps.jsonl.zst --method parametric -o mine.yaml");
+    let table = run("validate mine.yaml alone.steps.jsonl.zst teams.steps.jsonl.zst --format csv");
+    let mut rows = table.lines().map(|line| line.replace(", ", " "));
+    let header = rows.next().unwrap();
+    let times = rows.find(|row| row.starts_with("makespan,") && row.contains(",preassigned,")).unwrap();
+
+    let page = include_str!("../../../docs/annex/learned-policies.md");
+    let [error, no_change] = ["value", "no_change"].map(|name| {
+        let (_, cell) = header.split(',').zip(times.split(',')).find(|(title, _)| *title == name).unwrap();
+        cell.parse::<f64>().unwrap()
+    });
+    assert!(error < no_change);
+    assert!(page.contains(&format!("is {error:.0} %, against {no_change:.0} %")), "{error}, {no_change}");
 }
