@@ -126,7 +126,7 @@ pub(super) fn explain(failure: Failure, matches: &ArgMatches) -> Failure {
         }
 
         let head = head_of(path);
-        if head.starts_with(chrome::OPENING) && head.contains("\"producer\":\"brooks") {
+        if chrome::is_own(&head) {
             return refusal(path, chrome::NOT_READ.to_owned(), "");
         }
 
@@ -148,9 +148,6 @@ pub(super) fn note_unapplied_settings(console: &Console, failure: &Failure, matc
     let Failure::Problems(problems) = failure else { return };
     let Some((_, given)) = matches.subcommand() else { return };
     let given = given.subcommand().map_or(given, |(_, inner)| inner);
-    if given.try_get_raw("set").ok().flatten().is_none() {
-        return;
-    }
 
     let arguments = INPUT_ARGUMENTS.iter().filter_map(|id| given.try_get_raw(id).ok().flatten()).flatten();
     for name in arguments.filter_map(OsStr::to_str) {

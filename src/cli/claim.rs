@@ -13,9 +13,9 @@ use crate::experiment::baseline::file as baseline;
 use crate::problem::one_line;
 use crate::report::render::html::PAGE_START;
 
-pub(super) mod imports;
 pub(super) mod saved_scenario;
 mod seal;
+pub(super) mod traces;
 
 /// A kind of output, which decides what it may replace.
 #[derive(Clone, Copy)]
@@ -30,8 +30,10 @@ pub(super) enum Output<'a> {
     NewScenario,
     /// A file of `--save`. It replaces a saved file that still has one of these checksums.
     Saved(&'a [String]),
-    /// Replaces an import whose sources are all among these.
-    Import(&'a imports::Sources),
+    /// Replaces a file whose traces are all among these.
+    Import(&'a traces::NewTraces),
+    /// A file of `--trace-out`. It replaces these traces, a simulated run, or an export for a viewer.
+    Trace(&'a traces::NewTraces),
 }
 
 /// Fails unless the output may be written to this path.
@@ -51,9 +53,10 @@ pub(super) fn claim(path: &Path, output: Output<'_>) -> CommandResult {
         Output::NewScenario => "already exists; nothing was written",
         Output::Saved(_) => "exists and may hold your edits, so it is kept; delete it, or save under another name",
         Output::Import(_) => {
-            "was not imported from these logs as they are now, so it is kept and nothing was written; delete it, or \
-             choose another -o"
+            "was not imported from these logs in this way, or has been edited, so it is kept and nothing was written; \
+             delete it, or choose another -o"
         }
+        Output::Trace(_) => "exists and may hold a recording, so it is kept; delete it, or choose another --trace-out",
     };
     Err(Failure::Usage(format!("{} {refusal}", one_line(&path.display().to_string()))))
 }
@@ -69,8 +72,10 @@ pub(super) fn may_replace(path: &Path, output: Output<'_>) -> Result<bool, Failu
     }
 
     let fail = |error| Failure::Io { path: path.to_owned(), error };
-    if let Output::Import(sources) = output {
-        return imports::can_be_made_again(path, sources).map_err(fail);
+    match output {
+        Output::Import(new) => return traces::are_written_again(path, new).map_err(fail),
+        Output::Trace(new) => return traces::are_derived(path, new).map_err(fail),
+        _ => {}
     }
 
     // No file of the other kinds is larger than a baseline.
@@ -83,7 +88,7 @@ pub(super) fn may_replace(path: &Path, output: Output<'_>) -> Result<bool, Failu
         Output::Profile => bytes.split(|byte| *byte == b'\n').any(|line| line.starts_with(b"origin:")),
         Output::Page => bytes.starts_with(PAGE_START.as_bytes()),
         Output::Saved(checksums) => checksums.contains(&seal::checksum(&bytes)),
-        Output::NewScenario | Output::Import(_) => false,
+        Output::NewScenario | Output::Import(_) | Output::Trace(_) => false,
     };
     Ok(is_own || bytes.trim_ascii().is_empty())
 }

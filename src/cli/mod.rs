@@ -12,6 +12,7 @@ mod exit_code;
 mod help;
 mod input;
 mod pages;
+mod parsing;
 mod planning;
 mod recordings;
 mod regressions;
@@ -25,11 +26,12 @@ mod threads;
 
 use std::process::ExitCode;
 
-use clap::{ArgMatches, FromArgMatches};
+use clap::ArgMatches;
 
 use crate::cli::choosing::{compare, diff, optimal};
-use crate::cli::command_line::{Command, CommandLine};
+use crate::cli::command_line::Command;
 use crate::cli::input::agent_flags;
+use crate::cli::parsing::Parsed;
 use crate::cli::planning::{forecast, plan};
 use crate::cli::recordings::{analyze, calibrate, import, record, rehearse, replay, validate};
 use crate::cli::regressions::{baseline, check};
@@ -37,7 +39,6 @@ use crate::cli::scaling::{fit, infer_p, merge, new, report, sweep};
 use crate::cli::teaching::{anomalies, explain, explore, lesson, list, run};
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
 use crate::cli::terminal::{arguments, console};
-use crate::problem::Note;
 
 pub use bindings::{mapped_runs, replayed};
 pub use planning::forecast::forecast_with;
@@ -62,7 +63,7 @@ fn execute() -> u8 {
     #[cfg(target_os = "linux")]
     terminal::interrupt::respect_nohup();
 
-    let (cli, matches, notes) = match parse() {
+    let Parsed { cli, matches, changes, notes } = match parse() {
         Ok(parsed) => parsed,
         Err(error) => {
             return match console::usage(&error) {
@@ -84,7 +85,7 @@ fn execute() -> u8 {
         Some(Command::Record(args)) => return record::record(&console, args),
         Some(command) => {
             threads::on_threads(threads::requested(&matches), || dispatch_with_status(&console, command, &matches))
-                .map_err(|failure| accepted::explain(agent_flags::blame(failure), &matches))
+                .map_err(|failure| accepted::explain(agent_flags::blame(failure, &changes), &matches))
         }
     };
 
@@ -96,7 +97,9 @@ fn execute() -> u8 {
     match result.and_then(|()| console.check_stdout()) {
         Ok(()) => exit_code::SUCCESS,
         Err(failure) => {
-            accepted::note_unapplied_settings(&console, &failure, &matches);
+            if changes.iter().any(|change| !change.is_axis) {
+                accepted::note_unapplied_settings(&console, &failure, &matches);
+            }
             console.error(&failure);
             exit_code::from_failure(&failure)
         }
@@ -113,21 +116,19 @@ fn dispatch_with_status(console: &Console, command: &Command, matches: &ArgMatch
     console.status_line.show_during(reads_stdin, || dispatch(console, command, matches))
 }
 
-fn parse() -> Result<(CommandLine, ArgMatches, Vec<Note>), clap::Error> {
+fn parse() -> Result<Parsed, clap::Error> {
     let mut definition = command_line::definition();
     if !arguments::all().any(|word| word == "--help") {
         definition = short_help::apply(definition.override_help(help::short()));
     }
-    let (matches, notes) = agent_flags::parse(definition, arguments::all().collect())?;
-    Ok((CommandLine::from_arg_matches(&matches)?, matches, notes))
+    parsing::parse(definition, &arguments::all().collect::<Vec<_>>())
 }
 
 /// Runs a command of a lesson, program name first, and returns what it prints.
 fn output_of(words: &[&str]) -> Result<String, Failure> {
-    let invalid = |error: clap::Error| Failure::Usage(error.to_string());
-    let (matches, _notes) =
-        agent_flags::parse(command_line::definition(), words.iter().map(Into::into).collect()).map_err(invalid)?;
-    let cli = CommandLine::from_arg_matches(&matches).map_err(invalid)?;
+    let words: Vec<_> = words.iter().map(Into::into).collect();
+    let Parsed { cli, matches, .. } =
+        parsing::parse(command_line::definition(), &words).map_err(|error| Failure::Usage(error.to_string()))?;
 
     let console = Console::capturing(&cli.global);
     match cli.command.map_or(Ok(()), |command| dispatch(&console, &command, &matches)) {

@@ -33,13 +33,6 @@ impl FlagSetting {
     pub(crate) fn is_axis(&self) -> bool {
         has_several_values(&self.value)
     }
-
-    /// Returns true if nothing is left of an `earlier` setting of a flag after this one.
-    #[cfg(feature = "cli")]
-    pub(crate) fn replaces(&self, earlier: &FlagSetting) -> bool {
-        let replaces_models = self.path == MODEL_FOR_ALL && earlier.flag == AgentFlag::Model;
-        replaces_models || MinuteLimits::replaces(self.path, earlier.path)
-    }
 }
 
 impl AgentFlag {
@@ -145,7 +138,7 @@ impl AgentFlag {
 
 /// Returns true if a setting of `path` that is given after `--rate-limit` applies on top of that flag, as a pasted
 /// remedy must. Any other setting applies before the flags.
-pub(crate) fn edits_rate_limit(path: &str) -> bool {
+pub(super) fn edits_rate_limit(path: &str) -> bool {
     path.starts_with("rate_limits[") || path.starts_with(MinuteLimits::CONCURRENT)
 }
 

@@ -260,7 +260,7 @@ impl EqualTasks {
         Ok(lines.join("\n"))
     }
 
-    /// Returns the changes to the bare scenario, in the order in which the command line applies them.
+    /// Returns the changes to the bare scenario, in the order in which they apply.
     fn all_changes(&self, teams: DefaultTeams) -> Result<Changes, Problems> {
         let mut changes = Changes::default();
         if let Some(profile) = &self.profile {

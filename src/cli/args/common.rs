@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use clap::builder::{PathBufValueParser, TypedValueParser};
 use clap::{Args, ValueEnum};
 
+use crate::cli::args::typed_change::{ChangeParser, TypedChange};
 use crate::problem::quantity;
 use crate::scenario::keys::MAX_REPLICATIONS;
 use crate::table::commas::DecimalMark;
@@ -83,8 +84,8 @@ pub(crate) struct ScenarioArgs {
     #[arg(short = 'n', long)]
     pub agents: Option<String>,
     /// Set a scenario key, repeatable: --set team.profile.error_rate=0.2
-    #[arg(long = "set", value_name = "PATH=VALUE")]
-    pub set: Vec<String>,
+    #[arg(long = "set", value_name = "PATH=VALUE", value_parser = ChangeParser::SET)]
+    pub set: Vec<TypedChange>,
 }
 
 /// Wraps a parser of whole numbers so that it also reads `10k` and `1_000`.

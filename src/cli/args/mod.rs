@@ -3,16 +3,19 @@
 mod common;
 mod sweep;
 mod traces;
+mod typed_change;
 
 pub(crate) use common::{Color, Format, Global, PageArgs, PriceArgs, ScenarioArgs};
 pub(crate) use sweep::*;
 pub use traces::*;
+pub(crate) use typed_change::{Origin, TypedChange};
 
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 
 pub(super) use common::{DecimalChoice, TypedCount, file_of, runs, threads};
+pub(super) use typed_change::ChangeParser;
 
 /// System that runs the tasks of a job script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

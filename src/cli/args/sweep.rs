@@ -3,14 +3,15 @@
 use clap::{Args, ValueEnum};
 
 use crate::cli::args::common::TypedCount;
+use crate::cli::args::typed_change::{ChangeParser, TypedChange};
 
 // The options of `sweep` that add axes, measure the sensitivity to each axis, or search for a crossover.
 #[derive(Clone, Debug, Args)]
 pub(crate) struct Questions {
     /// Add or replace an axis, repeatable: error_rate=0,0.1,0.2 or 'latency.mean=10s..60s by 10s'; --design and
     /// --sensitivity need no step
-    #[arg(long, value_name = "PATH=VALUES")]
-    pub axis: Vec<String>,
+    #[arg(long, value_name = "PATH=VALUES", value_parser = ChangeParser::AXIS)]
+    pub axis: Vec<TypedChange>,
     /// Sensitivity of a metric to each axis: morris:R ranks axes by elementary effects on R trajectories, sobol:N
     /// estimates their fractions of the variance from N base points
     #[arg(long, value_name = "morris:R|sobol:N", group = "question", conflicts_with_all = PER_ROW_OPTIONS)]

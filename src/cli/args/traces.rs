@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum};
 
 use crate::cli::args::common::{DecimalChoice, PageArgs, PriceArgs, TypedCount, runs, threads};
+use crate::cli::args::typed_change::{ChangeParser, TypedChange};
 
 /// Recorded runs.
 #[derive(Clone, Debug, Default, Args)]
@@ -197,8 +198,8 @@ pub(crate) struct AnomaliesArgs {
     #[arg(short, long, alias = "architectures")]
     pub architecture: Option<String>,
     /// Set a scenario key, repeatable: --set consistency=lock
-    #[arg(long = "set", value_name = "PATH=VALUE")]
-    pub set: Vec<String>,
+    #[arg(long = "set", value_name = "PATH=VALUE", value_parser = ChangeParser::SET)]
+    pub set: Vec<TypedChange>,
     /// Number of runs to simulate; the first is the one that `brooks run` shows
     #[arg(short, long, default_value_t = 1, value_parser = runs(1))]
     pub reps: u64,

@@ -77,12 +77,6 @@ fn team_sizes(job: &Job, args: &CompareArgs) -> Result<Vec<Node>, Failure> {
     if let Some(agents) = &args.scenario.agents {
         return Ok(job.with(&Changes::default().axis("agents", agents))?.swept_sizes().to_vec());
     }
-    let is_size_set = args.scenario.set.iter().any(|setting| sets_team_size(setting));
+    let is_size_set = args.scenario.set.iter().any(|setting| is_agents(&setting.path));
     Ok(job.sizes_to_compare(is_size_set, args.between.is_some())?)
-}
-
-/// Returns true if the `PATH=VALUE` of a `--set` sets the team size.
-fn sets_team_size(setting: &str) -> bool {
-    let path = setting.split_once('=').map_or(setting, |(path, _value)| path);
-    is_agents(path.trim())
 }

@@ -9,7 +9,7 @@ use crate::scaling::precision::share;
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct CompareArgs {
     #[command(flatten)]
-    pub(super) scenario: ScenarioArgs,
+    pub(in crate::cli) scenario: ScenarioArgs,
     /// Architectures, separated by commas; `all` means the four general ones [default: those that the scenario sweeps if
     /// several, or every built-in protocol]
     #[arg(short, long, value_delimiter = ',', alias = "architecture")]

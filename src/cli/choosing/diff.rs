@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::cli::args::{Format, PageArgs, PriceArgs, ScenarioArgs, TraceArgs, TypedCount};
+use crate::cli::args::{ChangeParser, Format, PageArgs, PriceArgs, ScenarioArgs, TraceArgs, TypedChange, TypedCount};
 use crate::cli::input::idle_settings;
 use crate::cli::input::job_flags::{JobCommand, JobFlags};
 use crate::cli::input::prices;
@@ -71,10 +71,10 @@ pub(in crate::cli) struct DiffArgs {
     between: Option<String>,
     /// Team size of the scenarios
     #[arg(short = 'n', long)]
-    agents: Option<String>,
+    pub(in crate::cli) agents: Option<String>,
     /// Set a scenario key, repeatable: --set team.profile.error_rate=0.2
-    #[arg(long = "set", value_name = "PATH=VALUE")]
-    set: Vec<String>,
+    #[arg(long = "set", value_name = "PATH=VALUE", value_parser = ChangeParser::SET)]
+    pub(in crate::cli) set: Vec<TypedChange>,
     #[command(flatten)]
     page: PageArgs,
     /// Runs of a scenario [default: the number in the scenario]

@@ -11,7 +11,7 @@ use crate::scenario::ArrivalKind;
 #[derive(Clone, Debug, clap::Args)]
 pub(in crate::cli) struct OptimalArgs {
     #[command(flatten)]
-    pub(super) scenario: ScenarioArgs,
+    pub(in crate::cli) scenario: ScenarioArgs,
     /// What to optimize
     #[arg(long, value_enum, default_value_t = Goal::Time)]
     pub(super) objective: Goal,

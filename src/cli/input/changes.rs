@@ -1,13 +1,16 @@
 //! Applies the command line's changes to a scenario: settings, axes to sweep, and variants to compare.
 
 use crate::architecture;
-use crate::cli::input::agent_flags;
+use crate::cli::args::TypedChange;
+use crate::cli::input::{agent_flags, overridden};
 use crate::cli::terminal::console::Failure;
-use crate::commands::{Changes, LIMIT_FLAG, default_variants};
+use crate::commands::agent_flag::AgentFlag;
+use crate::commands::{Changes, LIMIT_FLAG, default_variants, typed_counts};
 use crate::experiment::compare;
 use crate::experiment::named_architecture;
 use crate::experiment::result::is_agents;
 use crate::experiment::variant::{self, Variant};
+use crate::scenario::keys::{Expects, expected_at};
 use crate::scenario::{ScenarioFile, given_by};
 
 /// A value from a dedicated flag: the flag, the scenario key that it sets, and the value. For example, `("--agents",
@@ -27,13 +30,13 @@ pub(in crate::cli) enum Compared<'a> {
 /// accepted if the scenario's own team or one of the `compared` variants has a place for it.
 pub(in crate::cli) fn with_settings(
     file: ScenarioFile,
-    set: &[String],
+    set: &[TypedChange],
     flag_values: &[FlagValue<'_>],
     compared: Compared<'_>,
     seed: Option<u64>,
 ) -> Result<ScenarioFile, Failure> {
-    agent_flags::check_not_overridden(&file, &[])?;
-    let mut changes = settings(set)?;
+    agent_flags::check_not_overridden(set, &file, &[])?;
+    let mut changes = settings(set);
     for (argument, path, value) in flag_values {
         changes = changes.set_by(argument, path, value);
     }
@@ -57,39 +60,46 @@ pub(in crate::cli) fn with_seed(changes: Changes, seed: Option<u64>) -> Changes 
     }
 }
 
-/// Adds the values of `--axis`.
-pub(in crate::cli) fn with_axis_options(mut changes: Changes, axes: &[String]) -> Result<Changes, Failure> {
-    for axis in axes {
-        let (path, values) = split_axis(axis)?;
-        changes = changes.axis_by("--axis", path, values);
-    }
-    Ok(changes)
+/// Adds the axes of `--axis` and of the lists in flags.
+pub(in crate::cli) fn with_axis_options(changes: Changes, axes: &[TypedChange]) -> Changes {
+    axes.iter().fold(changes, |changes, axis| changes.axis_by("--axis", &axis.path, &axis.value))
 }
 
-/// Parses the values of `--set`.
-fn settings(set: &[String]) -> Result<Changes, Failure> {
+/// Returns the `axes` that no later one replaces. They are sorted by their options, so that a table has the same layout
+/// for any order of the flags.
+pub(in crate::cli) fn axes_in_force(file: &ScenarioFile, axes: &[TypedChange]) -> Result<Vec<TypedChange>, Failure> {
+    let mut in_force = Vec::new();
+    for (index, axis) in axes.iter().enumerate() {
+        // `0,1` is an ordinary list of counts or factors, but hardly one of shares or times.
+        let expected = expected_at(&file.full_path(&axis.path));
+        if matches!(expected, Some(Expects::Probability | Expects::Proportion | Expects::Duration)) {
+            typed_counts::refuse_decimal_comma(&axis.value)
+                .map_err(|why| Failure::Usage(format!("{} {}: {why}", axis.option, axis.path)))?;
+        }
+        if overridden::last_axis(file, &axes[index + 1..], axis.key()).is_none() {
+            in_force.push(axis.clone());
+        }
+    }
+    in_force.sort_by_key(|axis| axis.origin);
+    Ok(in_force)
+}
+
+fn settings(set: &[TypedChange]) -> Changes {
     let mut changes = Changes::default();
     for setting in set {
-        let Some((path, value)) = setting.split_once('=') else {
-            return Err(Failure::Usage(format!("--set {setting}: expected PATH=VALUE, such as team.agents=8")));
-        };
-        changes = if agent_flags::is_from_limit_flag(setting) {
-            changes.set_by(LIMIT_FLAG, path, value)
+        // A limit that was given with the flag is also raised with it in an answer.
+        changes = if setting.is_from(AgentFlag::RateLimit) {
+            changes.set_by(LIMIT_FLAG, &setting.path, &setting.value)
         } else {
-            changes.set(path, value)
+            changes.set(&setting.path, &setting.value)
         };
     }
-    Ok(changes)
+    changes
 }
 
-/// Splits a value of `--axis` into its path and its values.
-pub(in crate::cli) fn split_axis(axis: &str) -> Result<(&str, &str), Failure> {
-    match axis.split_once('=') {
-        Some((path, values)) => Ok((path.trim(), values)),
-        None => Err(Failure::Usage(format!(
-            "--axis {axis}: expected PATH=VALUES, such as team.profile.error_rate=0,0.1,0.2"
-        ))),
-    }
+/// Parses the values of `--set` that a baseline has stored.
+pub(in crate::cli) fn stored_settings(set: &[String]) -> Result<Vec<TypedChange>, Failure> {
+    set.iter().map(|setting| TypedChange::setting(setting).map_err(Failure::Usage)).collect()
 }
 
 /// Returns the variants of a scenario that a command compares: the items of `--between` if it is given, else the
@@ -184,27 +194,23 @@ fn is_at_or_below(path: &str, parent: &str) -> bool {
 
 /// Returns the changes that the command line asks for: the settings of `--set`, and an axis each for `--architecture`
 /// and `--agents`. If the scenario sweeps a key that `--set` names, the setting replaces that axis.
-pub(in crate::cli) fn axes(
-    set: &[String],
-    agents: Option<&str>,
-    architecture: Option<&str>,
-) -> Result<Changes, Failure> {
-    let mut changes = settings(set)?;
+pub(in crate::cli) fn axes(set: &[TypedChange], agents: Option<&str>, architecture: Option<&str>) -> Changes {
+    let mut changes = settings(set);
     if let Some(values) = architecture {
         changes = changes.axis("architecture", values);
     }
     if let Some(values) = agents {
         changes = changes.axis("agents", values);
     }
-    Ok(changes)
+    changes
 }
 
 /// Returns the scenario with these [`axes`] added or replaced.
 pub(in crate::cli) fn with_axes(
     file: ScenarioFile,
-    set: &[String],
+    set: &[TypedChange],
     agents: Option<&str>,
     architecture: Option<&str>,
 ) -> Result<ScenarioFile, Failure> {
-    Ok(axes(set, agents, architecture)?.apply_axes(file)?)
+    Ok(axes(set, agents, architecture).apply_axes(file)?)
 }

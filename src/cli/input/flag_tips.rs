@@ -25,7 +25,12 @@ pub(super) fn has_option(command: &Command, name: &str) -> bool {
 }
 
 /// Adds a tip to the error for an unknown flag of `command`, if it is clear what the user meant.
-pub(super) fn with_tip(mut error: clap::Error, root: &Command, command: &Command, words: &[OsString]) -> clap::Error {
+pub(in crate::cli) fn with_tip(
+    mut error: clap::Error,
+    root: &Command,
+    command: &Command,
+    words: &[OsString],
+) -> clap::Error {
     if error.kind() != ErrorKind::UnknownArgument {
         return error;
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use clap::Args;
 
-use crate::cli::args::{DecimalChoice, TraceArgs};
+use crate::cli::args::{DecimalChoice, TraceArgs, TypedChange};
 use crate::cli::input::changes::{axes, variants};
 use crate::cli::input::plan_flags::PlanFlags;
 use crate::commands::opener::Asked;
@@ -92,8 +92,13 @@ impl From<ReadOptions> for InputOptions {
 impl InputOptions {
     /// Adds the values of `--set`, `--architecture` and `--between`. The command reports invalid ones when it applies
     /// them.
-    pub(in crate::cli) fn asking(mut self, set: &[String], architecture: Option<&str>, between: Option<&str>) -> Self {
-        self.asked.changes = axes(set, None, architecture).unwrap_or_default();
+    pub(in crate::cli) fn asking(
+        mut self,
+        set: &[TypedChange],
+        architecture: Option<&str>,
+        between: Option<&str>,
+    ) -> Self {
+        self.asked.changes = axes(set, None, architecture);
         if let Some(list) = between.map(str::to_owned) {
             self.asked.variants =
                 Some(Arc::new(move |file: &ScenarioFile| variants(file, &[], Some(&list)).unwrap_or_default()));

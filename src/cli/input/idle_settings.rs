@@ -2,11 +2,11 @@
 //!
 //! A `AskedPoints` stands for the runs that a command simulates. A setting is idle if they are the same without it.
 
-use crate::cli::args::ScenarioArgs;
-use crate::cli::input::agent_flags;
+use crate::cli::args::{ScenarioArgs, TypedChange};
+use crate::cli::input::{agent_flags, overridden};
 use crate::cli::terminal::console::Failure;
 use crate::experiment::scenario_notes::{AskedPoints, NO_EFFECT, changes_runs};
-use crate::problem::{Note, one_line};
+use crate::problem::Note;
 use crate::scenario::OVERRIDDEN;
 
 /// Builds the command's `AskedPoints` for the given scenario and settings.
@@ -17,25 +17,19 @@ type Ask<'a> = &'a dyn Fn(&ScenarioArgs) -> Result<AskedPoints, Failure>;
 pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Option<u64>) -> Vec<Note> {
     let Ok(question) = ask(args) else { return Vec::new() };
 
+    let describing = describing_settings(args, &question);
     let mut notes = Vec::new();
     let mut untried = Vec::new();
     let mut unnoted = Vec::new();
     for index in 0..args.set.len() {
         let mut others = args.clone();
-        let setting = others.set.remove(index);
+        let change = others.set.remove(index);
+        let setting = change.assignment();
         let path = question.path_of(&setting);
-        if let Some((_, value)) = setting.split_once('=')
-            && let Some(model) = agent_flags::model_replacing(&path, value)
-        {
-            notes.push(Note::new(OVERRIDDEN, one_line(&format!("{model} overrides --set {setting}"))).with_key(path));
-            continue;
-        }
 
-        // Without a scenario, the flags describe the agents instead of changing them, so an idle flag is not a mistake.
-        if args.scenario.is_empty() && agent_flags::is_typed(&path) {
-            if let Some(conflict) = agent_flags::conflict_with_flag(&setting, &path, &args.set) {
-                notes.push(Note::new(OVERRIDDEN, one_line(&conflict)).with_key(&path));
-            }
+        // A setting that loses to another already has a note.
+        let has_winner = overridden::winner(&args.set, index, &|path| question.path_of(path)).is_some();
+        if has_winner || agent_flags::is_typed(&describing, &path) {
             untried.push(path);
             continue;
         }
@@ -44,7 +38,7 @@ pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Opti
         if changes_runs(&path)
             && let Ok(without) = ask(&others)
         {
-            let flag = agent_flags::as_typed(&setting);
+            let flag = change.is_from_flag().then(|| change.to_string());
             match question.idle_setting(&without, &setting, flag.as_deref(), replication) {
                 Some(note) => notes.push(note),
                 None => unnoted.push((path, without)),
@@ -67,10 +61,24 @@ pub(in crate::cli) fn notes(args: &ScenarioArgs, ask: Ask<'_>, replication: Opti
     notes.extend(scenario_notes.into_iter().filter(|note| !is_repeated(note)));
 
     // The notes that need no trial runs can also call such a flag idle.
-    if args.scenario.is_empty() {
-        notes.retain(|note| note.code() != NO_EFFECT || !note.key().is_some_and(agent_flags::is_typed));
-    }
+    notes.retain(|note| {
+        note.code() != NO_EFFECT || !note.key().is_some_and(|key| agent_flags::is_typed(&describing, key))
+    });
     notes
+}
+
+/// Without a scenario, flags describe the agents instead of changing them, so an idle one is not a mistake. Returns the
+/// settings for which that holds: a later section may have no place for a flag, which must then get a note.
+fn describing_settings(args: &ScenarioArgs, question: &AskedPoints) -> Vec<TypedChange> {
+    let mut settings = Vec::new();
+    for (index, setting) in args.set.iter().enumerate() {
+        let has_later_section =
+            overridden::later_sections(&args.set, index, &|path| question.path_of(path)).next().is_some();
+        if args.scenario.is_empty() && !has_later_section {
+            settings.push(setting.clone());
+        }
+    }
+    settings
 }
 
 /// Returns true if a note calls a section idle that is there only because a setting at `path` repeats a default inside

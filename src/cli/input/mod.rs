@@ -11,27 +11,29 @@ pub(super) mod agent_flags;
 mod changes;
 pub(super) mod examples;
 mod files;
-mod flag_tips;
+pub(super) mod flag_tips;
 mod flags;
 pub(super) mod idle_settings;
 pub(super) mod job_flags;
 mod kind;
-mod later_settings;
+pub(super) mod overridden;
 mod plan_flags;
 pub(super) mod prices;
-pub(super) mod profile_flag;
+mod profile_flag;
 pub(super) mod recorded_sizes;
 pub(super) mod recording;
 pub(super) mod regular_file;
 pub(super) mod table_file;
+mod team_flags;
 pub(super) mod traces;
+pub(super) mod typed_order;
 mod typed_values;
 
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 
 use crate::architecture::Registry;
-use crate::cli::args::{PriceArgs, Questions, ScenarioArgs, TraceArgs};
+use crate::cli::args::{PriceArgs, Questions, ScenarioArgs, TraceArgs, TypedChange};
 use crate::cli::input::recording::Recording;
 use crate::cli::terminal::console::{Console, Failure, repeat_without};
 pub(super) use crate::commands::InputKind;
@@ -43,7 +45,9 @@ use crate::scenario::ScenarioFile;
 use crate::trace::read::draft_for_measured_rows;
 
 use changes::{Compared, with_settings};
-pub(super) use changes::{axes, fixed_axes, split_axis, variants, with_axes, with_axis, with_axis_options, with_seed};
+pub(super) use changes::{
+    axes, axes_in_force, fixed_axes, stored_settings, variants, with_axes, with_axis, with_axis_options, with_seed,
+};
 use files::FileHashes;
 pub(super) use files::{files, stdin};
 pub(super) use flags::{InputFlags, InputOptions, RecordingFlags};
@@ -155,9 +159,11 @@ impl Input {
         args: &ScenarioArgs,
         sweep: SweepOptions<'_>,
     ) -> Result<ScenarioFile, Failure> {
-        agent_flags::check_not_overridden(&self.file, self.file.axes())?;
-        let changes = with_seed(axes(&args.set, args.agents.as_deref(), sweep.architecture)?, console.seed);
-        let with_all_axes = with_axis_options(changes.clone(), &sweep.questions.axis)?;
+        for changes in [&args.set, &sweep.questions.axis] {
+            agent_flags::check_not_overridden(changes, &self.file, self.file.axes())?;
+        }
+        let changes = with_seed(axes(&args.set, args.agents.as_deref(), sweep.architecture), console.seed);
+        let with_all_axes = with_axis_options(changes.clone(), &sweep.questions.axis);
         let base = self.file.clone();
         let file = if let Some(between) = &sweep.questions.between {
             with_settings(base, &args.set, &[], Compared::Variants(&[], Some(between)), console.seed)?
@@ -220,7 +226,7 @@ impl Input {
     fn with_overrides(
         &self,
         console: &Console,
-        set: &[String],
+        set: &[TypedChange],
         flag_values: &[changes::FlagValue<'_>],
         compared: Compared<'_>,
     ) -> Result<ScenarioFile, Failure> {
@@ -230,12 +236,18 @@ impl Input {
     }
 
     /// Prints the notes on the plan, the settings, the recording and the prices.
-    fn describe(&self, console: &Console, file: &ScenarioFile, set: &[String], sweep: Option<SweepOptions<'_>>) {
+    fn describe(&self, console: &Console, file: &ScenarioFile, set: &[TypedChange], sweep: Option<SweepOptions<'_>>) {
         describe_plan(console, file);
-        let settings: Vec<_> = set.iter().filter_map(|setting| setting.split_once('=')).collect();
+        let mut settings = Vec::new();
+        for (index, setting) in set.iter().enumerate() {
+            if overridden::winner(set, index, &|path| file.full_path(path)).is_none() {
+                settings.push((&*setting.path, &*setting.value));
+            }
+        }
         for note in self.file.setting_notes(&settings) {
             console.tell(note);
         }
+        console.tell_later(overridden::by_settings(file, set));
         match &self.recording {
             Some(recording) => {
                 if sweep.is_some_and(|sweep| sweep.prints_answer) {

@@ -2,21 +2,20 @@
 
 use std::path::Path;
 
-use crate::commands::equal_tasks::PROFILE_KEY;
 use crate::problem::{one_line, yaml};
 use crate::scenario::library::{self, PROFILES};
 
 /// Returns true if `value` names several profiles, which make an axis.
-pub(in crate::cli) fn is_list(value: &str) -> bool {
+pub(super) fn is_list(value: &str) -> bool {
     value.contains(',') && !Path::new(value).is_file()
 }
 
-/// Returns the value of `--set` or `--axis` that `--profile` stands for in a command with these `inputs`.
-pub(in crate::cli) fn setting(value: &str, inputs: &[&Path]) -> Result<String, String> {
+/// Returns the value or the list that `--profile` gives `team.profile`, in a command with these `inputs`.
+pub(super) fn value(value: &str, inputs: &[&Path]) -> Result<String, String> {
     let names: Vec<&str> = if is_list(value) { value.split(',').collect() } else { vec![value] };
     let is_elsewhere = inputs.iter().filter_map(|input| input.parent()).any(|folder| !folder.as_os_str().is_empty());
     let values: Result<Vec<String>, String> = names.iter().map(|name| resolve(name, is_elsewhere)).collect();
-    Ok(format!("{PROFILE_KEY}={}", values?.join(",")))
+    Ok(values?.join(","))
 }
 
 /// Returns the YAML value by which a scenario names this profile. The user types a path from the working folder,

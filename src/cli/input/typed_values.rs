@@ -2,12 +2,13 @@
 
 use clap::ArgMatches;
 
+use crate::cli::args::TypedChange;
 use crate::commands::agent_flag::AgentFlag;
 use crate::commands::paper_names::decentralized_note;
 use crate::problem::Note;
 
-/// The arguments that can name an architecture.
-const ARCHITECTURE_ARGUMENTS: [&str; 5] = ["architecture", "architectures", "between", "set", "axis"];
+/// The arguments that can name an architecture, besides `--set` and `--axis`.
+const ARCHITECTURE_ARGUMENTS: [&str; 3] = ["architecture", "architectures", "between"];
 
 pub(super) fn notes(given: &ArgMatches) -> Vec<Note> {
     let mut notes = Vec::new();
@@ -16,7 +17,11 @@ pub(super) fn notes(given: &ArgMatches) -> Vec<Note> {
     }
 
     let inputs = [values(given, "scenario"), values(given, "sides")].concat();
-    let architectures: Vec<&str> = ARCHITECTURE_ARGUMENTS.iter().flat_map(|id| values(given, id)).collect();
+    let mut architectures: Vec<&str> = ARCHITECTURE_ARGUMENTS.iter().flat_map(|id| values(given, id)).collect();
+    for id in ["set", "axis"] {
+        let changes = given.try_get_many::<TypedChange>(id).ok().flatten();
+        architectures.extend(changes.into_iter().flatten().map(|change| change.value.as_str()));
+    }
     notes.extend(decentralized_note(inputs.first().copied().unwrap_or_default(), &architectures));
     notes
 }

@@ -14,7 +14,7 @@ const SIZES: [u32; 8] = [1, 2, 3, 4, 5, 8, 16, 32];
 #[derive(Debug, Args)]
 pub(in crate::cli) struct PlanArgs {
     #[command(flatten)]
-    scenario: ScenarioArgs,
+    pub(in crate::cli) scenario: ScenarioArgs,
     /// Exit with code 1 if tasks may overwrite each other's artifacts
     #[arg(long)]
     lint: bool,

@@ -1,12 +1,12 @@
 //! `brooks import`: converts recorded runs to the trace format of brooks, and reports the quality of each field.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use crate::cli::args::ImportArgs;
 use crate::cli::atomic_file::{self, AtomicFile};
-use crate::cli::claim::imports::{Sources, first_trace_name};
+use crate::cli::claim::traces::NewTraces;
 use crate::cli::claim::{self, claim};
 use crate::cli::input::traces;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
@@ -31,8 +31,8 @@ pub(in crate::cli) fn import(console: &Console, args: &ImportArgs) -> CommandRes
             None => Ok(()),
         }
     })?;
-    if let Some(Output::File { path, sources, .. }) = &out {
-        claim(path, claim::Output::Import(sources))?;
+    if let Some(Output::File { path, written: Some(written), .. }) = &out {
+        claim(path, claim::Output::Import(written))?;
     }
     report.skipped = outcome.bad;
     report.problems = outcome.skipped;
@@ -68,13 +68,12 @@ enum Output {
     File {
         path: PathBuf,
         writer: Writer,
-        sources: Sources,
+        /// `None` if there is no earlier file to compare with.
+        written: Option<NewTraces>,
     },
     Folder {
         path: PathBuf,
         names: Names,
-        /// The files of an earlier import of the same logs that have not been replaced yet.
-        outdated: BTreeSet<PathBuf>,
     },
 }
 
@@ -95,7 +94,8 @@ impl Output {
             } else {
                 Writer::Plain(file)
             };
-            return Ok(Output::File { path: path.to_owned(), writer, sources: Sources::default() });
+            let written = path.is_file().then(NewTraces::default);
+            return Ok(Output::File { path: path.to_owned(), writer, written });
         }
 
         if path.extension().is_some() {
@@ -103,14 +103,16 @@ impl Output {
             return Err(Failure::Usage(format!("-o {name}: expected {expected}")));
         }
         std::fs::create_dir_all(path).map_err(|error| io_failure(path, error))?;
-        let outdated = claim_folder(path, args)?;
-        Ok(Output::Folder { path: path.to_owned(), names: Names::default(), outdated })
+        claim_folder(path, args)?;
+        Ok(Output::Folder { path: path.to_owned(), names: Names::default() })
     }
 
     fn write(&mut self, trace: &Trace) -> CommandResult {
         match self {
-            Output::File { path, writer, sources } => {
-                sources.add(trace);
+            Output::File { path, writer, written } => {
+                if let Some(written) = written {
+                    written.add(trace);
+                }
                 let sink: &mut dyn Write = match writer {
                     Writer::Plain(writer) => writer,
                     Writer::Compressed(writer) => writer,
@@ -121,9 +123,8 @@ impl Output {
                         .map_err(|error| io_failure(path, error))?;
                 }
             }
-            Output::Folder { path, names, outdated } => {
+            Output::Folder { path, names } => {
                 let file = path.join(format!("{}{ENDING}", names.unique(&trace.header.trace)));
-                outdated.remove(&file);
                 atomic_file::write(file, native::write(trace).as_bytes())?;
             }
         }
@@ -139,10 +140,7 @@ impl Output {
                 };
                 console.status(&format!("wrote {}", file.keep()?.display()));
             }
-            Output::Folder { path, names, outdated } => {
-                for file in outdated {
-                    std::fs::remove_file(&file).map_err(|error| io_failure(&file, error))?;
-                }
+            Output::Folder { path, names } => {
                 let traces = plural(names.written, "trace");
                 console.status(&format!("wrote {traces} to {}", path.display()));
             }
@@ -156,37 +154,23 @@ fn is_trace_file(path: &Path) -> bool {
     name.strip_suffix(".zst").unwrap_or(&name).ends_with(ENDING)
 }
 
-/// Fails if the folder holds traces of other logs, which would be replaced or mixed with the new ones. Returns the files
-/// that an earlier import of the same logs has written there.
-fn claim_folder(folder: &Path, args: &ImportArgs) -> Result<BTreeSet<PathBuf>, Failure> {
+/// Fails if the folder holds other traces, which would be replaced or mixed with the new ones.
+fn claim_folder(folder: &Path, args: &ImportArgs) -> CommandResult {
     let entries = std::fs::read_dir(folder).map_err(|error| io_failure(folder, error))?;
-    let mut files: BTreeSet<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
+    let mut files: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
     files.retain(|file| file.is_file() && is_trace_file(file));
     if files.is_empty() {
-        return Ok(files);
+        return Ok(());
     }
 
     // Traces are written as they are read, so the logs are read once more to decide before the first write.
-    let mut sources = Sources::default();
+    let mut new = NewTraces::default();
     traces::each(&Console::silent(), &args.trace_args(), |trace| {
-        sources.add(&trace);
+        new.add(&trace);
         Ok(())
     })?;
-    for file in &files {
-        claim(file, claim::Output::Import(&sources))?;
-    }
-
-    // A file that the user has named stays.
-    files.retain(|file| is_named_after_its_trace(file));
-    Ok(files)
-}
-
-fn is_named_after_its_trace(file: &Path) -> bool {
-    let Some(trace) = first_trace_name(file) else { return false };
-    let name = file.file_name().unwrap_or_default().to_string_lossy();
-    let stem = name.strip_suffix(ENDING).unwrap_or(&name);
-    let Some(rest) = stem.strip_prefix(&safe_name(&trace)) else { return false };
-    rest.is_empty() || rest.strip_prefix('-').is_some_and(|number| number.parse::<usize>().is_ok())
+    files.sort();
+    files.iter().try_for_each(|file| claim(file, claim::Output::Import(&new)))
 }
 
 fn io_failure(path: &Path, error: std::io::Error) -> Failure {

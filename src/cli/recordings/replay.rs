@@ -8,12 +8,11 @@ pub(in crate::cli) mod series;
 
 use std::path::{Path, PathBuf};
 
-use crate::cli::args::Format;
+use crate::cli::args::{Format, TypedChange};
 use crate::cli::claim::saved_scenario::SealedScenario;
 use crate::cli::input;
-use crate::cli::input::agent_flags;
 use crate::cli::input::recording::Recording;
-use crate::cli::input::traces;
+use crate::cli::input::{agent_flags, overridden, traces};
 use crate::cli::recordings::replay::args::ReplayArgs;
 use crate::cli::terminal::console::{CommandResult, Console, Failure, command, repeat, shell_word};
 use crate::commands::{Answer, Changes, Job, Question, Questions, Studies};
@@ -38,13 +37,20 @@ pub(in crate::cli) fn replay(console: &Console, args: &ReplayArgs) -> CommandRes
 
 /// Applies `--set`, `--seed`, `--agents`, `--architecture` and `--axis`.
 fn apply_overrides(console: &Console, file: ScenarioFile, args: &ReplayArgs) -> Result<ScenarioFile, Failure> {
-    agent_flags::check_not_overridden(&file, &[])?;
-    Ok(overrides(console, args)?.apply(file)?)
+    for changes in [&args.set, &args.axis] {
+        agent_flags::check_not_overridden(changes, &file, &[])?;
+    }
+    let axes = input::axes_in_force(&file, &args.axis)?;
+    let file = overrides(console, args, &axes).apply(file)?;
+
+    console.tell_later(overridden::by_settings(&file, &args.set));
+    console.tell_later(overridden::by_axes(&file, &args.set, &args.axis));
+    Ok(file)
 }
 
-fn overrides(console: &Console, args: &ReplayArgs) -> Result<Changes, Failure> {
-    let changes = input::axes(&args.set, args.agents.as_deref(), args.architecture.as_deref())?;
-    input::with_axis_options(input::with_seed(changes, console.seed), &args.axis)
+fn overrides(console: &Console, args: &ReplayArgs, axes: &[TypedChange]) -> Changes {
+    let changes = input::axes(&args.set, args.agents.as_deref(), args.architecture.as_deref());
+    input::with_axis_options(input::with_seed(changes, console.seed), axes)
 }
 
 /// Writes the scenario that `brooks sweep` makes of the recording, with the changes of the command line.
@@ -55,7 +61,7 @@ fn save(console: &Console, args: &ReplayArgs, path: &Path) -> CommandResult {
 
     // The saved scenario looks for the files that it names in its own folder.
     let files = input::files(path.parent().unwrap_or(Path::new("")).to_owned(), "");
-    let recording = Recording::read(&args.traces, &args.prices, files, &overrides(console, args)?.into())?;
+    let recording = Recording::read(&args.traces, &args.prices, files, &overrides(console, args, &args.axis).into())?;
     let stem = path.file_stem().unwrap_or_default().to_string_lossy();
     let file = recording.scenario.with_sizes()?;
     // A setting is parsed as YAML, so a name such as `2027` needs quotes to remain text.
@@ -94,7 +100,7 @@ fn what_if(console: &Console, args: &ReplayArgs) -> CommandResult {
         let message = "--html shows the prediction for one run; the files contain several";
         return Err(Failure::Usage(message.to_owned()));
     }
-    if agent_flags::has_model() && console.is_prose() {
+    if agent_flags::model(&args.set).is_some() && console.is_prose() {
         console.note("--model changes only the prices; a real change of model also changes times and tokens");
     }
     print_predictions(console, args, questions, total_runs)
@@ -111,7 +117,7 @@ fn print_predictions(
     // The JSON of several runs is a list, even if they share one prediction.
     let is_json_list = has_several_predictions || questions.iter().any(|question| question.runs.picked().len() > 1);
 
-    let asked = overrides(console, args)?.into();
+    let asked = overrides(console, args, &args.axis).into();
     let mut json_documents = Vec::new();
     let mut csv_tables = Vec::new();
     for (index, Question { number, name, runs }) in questions.into_iter().enumerate() {

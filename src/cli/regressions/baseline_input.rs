@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use crate::cli::args::{PriceArgs, TraceArgs};
+use crate::cli::args::{PriceArgs, TraceArgs, TypedChange};
 use crate::cli::input::recording::Recording;
 use crate::cli::input::{self, Input, InputKind, InputOptions, RecordingFlags};
 use crate::cli::input::{agent_flags, prices, regular_file, traces};
@@ -225,6 +225,11 @@ impl BaselineInput {
         })
     }
 
+    /// Refuses the flags among the `settings` that the scenario would override.
+    pub(in crate::cli) fn check_flags(&self, settings: &[TypedChange]) -> Result<(), Failure> {
+        agent_flags::check_not_overridden(settings, &self.file, self.file.axes())
+    }
+
     /// Applies the overrides in `source` (`-a`, `-n` and `--set`). If `seed` is given, it replaces the scenario's seed.
     /// `stored` is the baseline that the scenario will be compared with.
     pub(in crate::cli) fn prepare(
@@ -243,8 +248,7 @@ impl BaselineInput {
             None
         };
 
-        agent_flags::check_not_overridden(&self.file, self.file.axes())?;
-        let changes = input::axes(set, agents.as_deref(), architecture.as_deref())?;
+        let changes = input::axes(&input::stored_settings(set)?, agents.as_deref(), architecture.as_deref());
         // The changes may come from the stored baseline, which is found by the name of the opened input.
         let is_pool_log = self.recording.as_ref().is_some_and(|recording| recording.scenario.origin.is_some());
         let mut base = self.file;

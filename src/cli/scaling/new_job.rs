@@ -4,8 +4,9 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Command};
 
+use crate::cli::args::{ChangeParser, TypedChange};
 use crate::cli::input::job_flags::JobFlags;
-use crate::cli::input::{self, agent_flags, profile_flag};
+use crate::cli::input::{self, agent_flags, overridden};
 use crate::cli::stored::editable_scenario;
 use crate::cli::terminal::console::{Console, Failure, shell_word};
 use crate::commands::changes::{PARALLEL_KEY, SERIAL_KEY};
@@ -58,16 +59,16 @@ pub(in crate::cli) struct NewArgs {
     flags: JobFlags,
     /// Team sizes to sweep: 1,2,4 or 1..8 [default: auto]
     #[arg(short = 'n', long)]
-    agents: Option<String>,
+    pub(in crate::cli) agents: Option<String>,
     /// Architectures to sweep: preassigned,self_claim or all
     #[arg(short, long, alias = "architectures")]
-    architecture: Option<String>,
+    pub(in crate::cli) architecture: Option<String>,
     /// Set a scenario key, repeatable: --set team.profile.crash_rate=0.01
-    #[arg(long, value_name = "PATH=VALUE")]
-    set: Vec<String>,
+    #[arg(long, value_name = "PATH=VALUE", value_parser = ChangeParser::SET)]
+    pub(in crate::cli) set: Vec<TypedChange>,
     /// Sweep a scenario key, repeatable: --axis scaling=fixed,scaled
-    #[arg(long, value_name = "PATH=VALUES")]
-    axis: Vec<String>,
+    #[arg(long, value_name = "PATH=VALUES", value_parser = ChangeParser::AXIS)]
+    pub(in crate::cli) axis: Vec<TypedChange>,
     /// Runs of each team
     #[arg(short, long)]
     reps: Option<String>,
@@ -99,6 +100,8 @@ pub(in crate::cli) fn scenario_text(
 
     let job = options.job(console)?;
     console.tell_later(job.notes_on(NoteScope::Settings));
+    console.tell_later(overridden::by_settings(job.scenario(), &options.set));
+    console.tell_later(overridden::by_axes(job.scenario(), &options.set, &options.axis));
     let mut root = document(&job);
     if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
         // A relative path can be computed only from a folder that exists.
@@ -140,19 +143,15 @@ impl NewArgs {
     fn job(&self, console: &Console) -> Result<Job, Failure> {
         let Some(tasks) = self.flags.equal_tasks()? else { return Err(Failure::Usage(NO_TASKS.to_owned())) };
 
-        let mut settings = self.set.clone();
-        let mut axes = self.axis.clone();
-        if let Some(profile) = &self.flags.profile {
-            let options = if profile_flag::is_list(profile) { &mut axes } else { &mut settings };
-            options.insert(0, profile_flag::setting(profile, &[]).map_err(Failure::Usage)?);
-        }
+        let files = input::files(PathBuf::new(), "");
+        let axes = input::axes_in_force(tasks.job_with_files(&files)?.scenario(), &self.axis)?;
 
-        let mut changes = input::axes(&settings, self.agents.as_deref(), self.architecture.as_deref())?;
+        let mut changes = input::axes(&self.set, self.agents.as_deref(), self.architecture.as_deref());
         if let Some(reps) = &self.reps {
             changes = changes.set_by("--reps", "replications", reps);
         }
-        let changes = input::with_axis_options(input::with_seed(changes, console.seed), &axes)?;
-        Ok(tasks.with(&changes).job_with_files(&input::files(PathBuf::new(), ""))?)
+        let changes = input::with_axis_options(input::with_seed(changes, console.seed), &axes);
+        Ok(tasks.with(&changes).job_with_files(&files)?)
     }
 }
 

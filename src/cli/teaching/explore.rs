@@ -31,10 +31,10 @@ type Setting = (String, String);
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ExploreArgs {
     #[command(flatten)]
-    scenario: ScenarioArgs,
+    pub(in crate::cli) scenario: ScenarioArgs,
     /// Architecture [default: the one in the scenario]
     #[arg(short, long, alias = "architectures")]
-    architecture: Option<String>,
+    pub(in crate::cli) architecture: Option<String>,
     /// Maximum wrong replies to inject [default: 1 if the scenario has an error_rate, else 0]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(..=MAX_FAULTS))]
     wrong: Option<u32>,

@@ -5,6 +5,8 @@ use std::slice::from_ref;
 
 use crate::architecture::TeachingProtocol;
 use crate::cli::args::{Format, PageArgs, PriceArgs, ScenarioArgs, file_of};
+use crate::cli::claim::traces::NewTraces;
+use crate::cli::claim::{Output, claim};
 use crate::cli::input::idle_settings;
 use crate::cli::input::job_flags::{JobCommand, JobFlags};
 use crate::cli::input::{Input, InputFlags};
@@ -36,10 +38,10 @@ const MAX_CALLS: u32 = 10_000;
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct RunArgs {
     #[command(flatten)]
-    scenario: ScenarioArgs,
+    pub(in crate::cli) scenario: ScenarioArgs,
     /// Architecture [default: the one in the scenario]
     #[arg(short, long, alias = "architectures")]
-    architecture: Option<String>,
+    pub(in crate::cli) architecture: Option<String>,
     /// Number of the run, counting from 0; each one uses different random numbers
     #[arg(long, default_value_t = 0)]
     replication: u64,
@@ -79,6 +81,9 @@ pub(in crate::cli) fn run(console: &Console, args: &RunArgs) -> CommandResult {
     let options = input_flags.options().asking(&args.scenario.set, args.architecture.as_deref(), None);
     let input = job_flags.open(JobCommand::RUN, &args.scenario.scenario, &options, prices)?;
     let file = input.point(console, &args.scenario, args.architecture.as_deref())?;
+    if let Some(path) = &args.trace_out {
+        claim(path, Output::Trace(&NewTraces::default()))?;
+    }
     if args.step {
         return step_through(console, &file.scenario()?.of_replication(args.replication), args.replication, diagram);
     }

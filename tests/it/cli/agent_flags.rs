@@ -126,7 +126,12 @@ fn spread_is_the_cv_of_the_latency_as_a_percentage_or_a_number() {
     let by_key = time("--set latency.cv=0.5");
 
     assert!((by_key - time("")).abs() > 0.1);
-    for flags in ["--spread 50%", "--spread 0.5", "--spread 50% --latency 10s"] {
+    for flags in [
+        "--spread 50%",
+        "--spread 0.5",
+        "--spread 50% --latency 10s",
+        "--spread 50% --set replications=3 --latency 10s",
+    ] {
         assert!((time(flags) - by_key).abs() < 1e-6, "{flags}");
     }
 }

@@ -57,8 +57,45 @@ roles: { writer: { prices: { file: prices.yaml, model: costly } } }";
 #[test]
 fn model_names_the_typed_prices_that_it_overrides() {
     for setting in ["prices.model=sonnet", "prices.input=3"] {
-        let result = sweep("", &format!("--tasks 4 --model gpt-5.2 --set {setting}"));
+        let result = sweep("", &format!("--tasks 4 --set {setting} --model gpt-5.2"));
         assert!(Notes::from_json(&result).mention(&format!("--model gpt-5.2 overrides --set {setting}")));
+    }
+}
+
+#[test]
+fn later_model_replaces_that_of_the_flag() {
+    let job = "--tasks 10 -n 1 --input-tokens 1000 --output-tokens 100 --set prices.file=prices.yaml --model costly";
+    for later in ["--model cheap", "--set prices.model=cheap"] {
+        let result = sweep("", &format!("{job} {later}"));
+
+        assert_near(&result["rows"][0]["cost.mean"], CHEAP_COST, 1e-9);
+        assert!(Notes::from_json(&result).mention(&format!("{later} overrides --model costly")));
+    }
+}
+
+#[test]
+fn axis_of_models_replaces_stated_prices_and_takes_a_budget() {
+    let job = "workload: { tasks: 10 }\nteam: { profile: { tokens: { system: 1000, output: 100 } } }";
+    let options = "job.yaml -n 1 --axis prices.model=gpt-4o,gpt-4o-mini --budget 1usd";
+    let stated = column(&sweep(&format!("{job}\nprices: {{ input: 700, output: 700 }}"), options), "cost.mean");
+
+    assert_eq!(stated, column(&sweep(job, options), "cost.mean"));
+    assert!(stated[0] > stated[1], "{stated:?}");
+}
+
+#[test]
+fn prices_of_a_workload_add_to_the_built_in_ones() {
+    let own = "--set=workload.prices={ mine: { input: 1, output: 1 } }";
+    let cost = |settings: &[&str]| {
+        let sweep = ["sweep", "traces/research.steps.jsonl", "-n", "1", "-r", "2", "--format", "json"];
+        let result = brooks(&[&sweep, settings, &["--set", "diagnosis.runs=0"]].concat()[..]).run().json();
+        result["rows"][0]["cost.mean"].as_f64().unwrap()
+    };
+
+    let other_model = "--set=roles.writer.model=claude-opus-4-5";
+    assert!(cost(&[other_model]) > cost(&[]));
+    for settings in [&[][..], &[other_model]] {
+        assert!((cost(&[settings, &[own]].concat()) - cost(settings)).abs() < 1e-9, "{settings:?}");
     }
 }
 

@@ -158,14 +158,55 @@ fn import_neither_replaces_nor_mixes_with_the_import_of_other_logs() {
 }
 
 #[test]
-fn import_of_the_same_log_leaves_no_trace_of_an_earlier_reading() {
+fn import_keeps_an_edited_import_and_another_reading_of_the_same_log() {
     let folder = TempDir::new().unwrap();
-    let log = "start,duration_s,model,part\n0,1.5,m,a\n2,1.25,m,a\n4,1,m,b\n6,2,m,b\n";
+    let run = |line: &str| brooks(line).within(&folder).run();
+    let log = "start,duration_s,model,part\n0,1.5,mini,a\n2,1.25,mini,a\n4,1,mini,b\n6,2,mini,b\n";
     fs::write(folder.path().join("calls.csv"), log).unwrap();
 
-    for (columns, files) in [("run=part", 2), ("agent=part", 1)] {
-        brooks(&format!("import auto calls.csv --columns {columns} -o out")).within(&folder).run().done();
-        assert_eq!(names(&folder.path().join("out")).len(), files, "{columns}");
+    for (output, file) in [("one.steps.jsonl", "one.steps.jsonl"), ("out", "out/a.steps.jsonl")] {
+        let import = format!("import auto calls.csv --columns run=part -o {output}");
+        let path = folder.path().join(file);
+        run(&import).done();
+        let imported = fs::read_to_string(&path).unwrap();
+
+        // Neither the release that wrote it nor its line ends are an edit.
+        let older = imported.replace(r#""importer":"brooks "#, r#""importer":"brooks 0."#).replace('\n', "\r\n");
+        fs::write(&path, older).unwrap();
+        run(&import).done();
+        run(&format!("import auto calls.csv --columns agent=part -o {output}")).fails(2, "is kept");
+
+        for (old, new) in [("mini", "large"), (r#""labels":{"#, r#""labels":{ "checked": true, "#)] {
+            let edited = imported.replace(old, new);
+            fs::write(&path, &edited).unwrap();
+            run(&import).fails(2, "has been edited");
+            assert_eq!(fs::read_to_string(&path).unwrap(), edited);
+        }
+    }
+}
+
+#[test]
+fn trace_out_replaces_simulated_runs_and_exports_but_no_recording() {
+    let folder = TempDir::new().unwrap();
+    let run = |line: &str| brooks(line).within(&folder).run();
+    for (name, model) in [("monday.csv", "mini"), ("tuesday.csv", "large")] {
+        fs::write(folder.path().join(name), format!("start,duration_s,model\n0,1.5,{model}\n2,1,{model}\n")).unwrap();
+    }
+
+    for name in ["t.steps.jsonl", "t.trace.json", "t.otlp.jsonl"] {
+        for command in ["run --tasks 2", "run --tasks 3", "replay monday.csv", "replay monday.csv"] {
+            run(&format!("{command} --trace-out {name}")).done();
+        }
+    }
+
+    fs::write(folder.path().join("app.otlp.jsonl"), "{\"resourceSpans\":[]}\n").unwrap();
+    fs::write(folder.path().join("app.trace.json"), "{\"traceEvents\":[]}\n").unwrap();
+    for name in ["t.steps.jsonl", "app.otlp.jsonl", "app.trace.json"] {
+        let before = fs::read(folder.path().join(name)).unwrap();
+        for command in ["run --tasks 2", "replay tuesday.csv"] {
+            run(&format!("{command} --trace-out {name}")).fails(2, "may hold a recording");
+        }
+        assert_eq!(fs::read(folder.path().join(name)).unwrap(), before, "{name}");
     }
 }
 

@@ -4,7 +4,8 @@ use brooks::internal::commands::Changes;
 use brooks::{Job, ScenarioFile, no_files};
 use serde_json::Value;
 
-use crate::support::binary::{Ran, brooks};
+use crate::support::binary::{Ran, brooks, fails};
+use crate::support::files::project;
 use crate::support::json::column;
 use crate::support::notes::Notes;
 
@@ -119,6 +120,79 @@ fn setting_replaces_a_single_size_or_architecture_that_was_typed_before_it() {
     let run = ask(JOB, "run - -n 2 --latency 1s --set agents=6").json();
     assert_eq!(run["metrics"]["makespan_s"], 2.0);
     Notes::from_json(&run).assert_has("no-effect", &["--set agents=6", "--agents 2"]);
+}
+
+#[test]
+fn later_option_wins_with_a_note_whether_it_is_a_flag_or_not() {
+    // Each pair gives one key a value under which the job takes 60 s, and one under which it takes 3 s.
+    for (slow, fast) in [
+        ("--latency 20s", "--set latency.task=1s"),
+        ("--set team.profile.latency.task=20s", "--latency 1s"),
+        ("--latency 20s", "--latency 1s"),
+    ] {
+        for (earlier, later, seconds) in [(slow, fast, 3.0), (fast, slow, 60.0)] {
+            let sweep = ask(JOB, &format!("sweep - -n 4 {earlier} {later}")).json();
+
+            assert_eq!(column(&sweep, "makespan_s.mean"), [seconds], "{earlier} {later}");
+            assert!(Notes::from_json(&sweep).mention(&format!("{later} overrides {earlier}")), "{earlier} {later}");
+        }
+    }
+}
+
+#[test]
+fn later_list_wins_and_any_list_beats_a_single_value() {
+    let flag = "--latency 1s,2s";
+    let axis = "--axis latency.task=20s,30s";
+    let setting = "--set latency.task=5s";
+    for (options, winner, loser, seconds) in [
+        ([flag, axis], axis, flag, [60.0, 90.0]),
+        ([axis, flag], flag, axis, [3.0, 6.0]),
+        ([flag, setting], flag, setting, [3.0, 6.0]),
+    ] {
+        let sweep = ask(JOB, &format!("sweep - -n 4 {}", options.join(" "))).json();
+
+        assert_eq!(column(&sweep, "makespan_s.mean"), seconds, "{options:?}");
+        assert!(Notes::from_json(&sweep).mention(&format!("{winner} overrides {loser}")), "{options:?}");
+    }
+
+    let sizes = ask(JOB, "sweep - --axis agents=2,3 --agents 1,4").json();
+    assert_eq!(column(&sizes, "makespan_s.mean"), [120.0, 30.0]);
+    assert!(Notes::from_json(&sizes).mention("--agents 1,4 overrides --axis agents=2,3"));
+}
+
+#[test]
+fn every_command_names_a_flag_that_it_leaves_out() {
+    let folder = project(&[("job.yaml", JOB)]);
+    for command in [
+        "run job.yaml",
+        "plan job.yaml",
+        "anomalies job.yaml",
+        "compare job.yaml -a solo,self_claim",
+        "baseline record job.yaml -n 2",
+        "new - --tasks 4",
+    ] {
+        let ran = brooks(&format!("{command} --latency 3s --set latency.task=4s")).within(&folder).run().exits(0);
+        assert!(ran.stderr.contains("--set latency.task=4s overrides --latency 3s"), "{command}: {}", ran.stderr);
+    }
+
+    assert!(notes(JOB, "sweep - -n 4 -r 2 --set replications=3").mention("--reps 2 overrides --set replications=3"));
+    let crossover = "sweep - --latency 1s,2s --find crossover --between solo,self_claim";
+    ask(JOB, crossover).fails(2, "--latency takes one value with --find");
+}
+
+#[test]
+fn flag_that_a_later_section_removes_gets_a_note() {
+    let job = "sweep --tasks 4 -n 2 -r 2 --set diagnosis.runs=0";
+    let unlimited = notes("", &format!("{job} --rate-limit 5 --set rate_limits=none"));
+    assert!(unlimited.mention("--set rate_limits=none overrides --rate-limit 5"), "{unlimited}");
+
+    let coding = ask("", &format!("{job} --latency 10s --set team.profile=coding-agent"));
+    assert!(format!("{}{}", coding.stdout, coding.stderr).contains("--latency"));
+}
+
+#[test]
+fn error_in_a_later_setting_is_not_blamed_on_the_flag() {
+    fails("run hello --error-rate 0.1 --set error_rate=7", 2, "--set: ");
 }
 
 #[test]

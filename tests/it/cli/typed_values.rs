@@ -138,3 +138,17 @@ fn list_that_may_be_a_decimal_comma_is_refused_with_both_spellings() {
         assert!(!run(list).stderr.contains("ambiguous"), "{flag} {list}");
     }
 }
+
+#[test]
+fn axis_of_shares_or_times_refuses_a_decimal_comma() {
+    for command in ["sweep hello --dry-run", "new - --tasks 4", "replay traces/centralized.steps.jsonl"] {
+        brooks(&format!("{command} --axis error_rate=0,1"))
+            .run()
+            .fails(2, "write 0.1 for one number, or '0, 1' for two");
+    }
+
+    for list in ["error_rate=0, 1", "error_rate=0,0.1", "latency.cv=0,1", "agents=1,5"] {
+        let sweep = ["sweep", "--tasks", "8", "--latency", "1s", "--dry-run", "--axis", list];
+        brooks(&sweep[..]).run().done();
+    }
+}

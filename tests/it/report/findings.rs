@@ -218,7 +218,7 @@ fn headline_accounts_for_all_points_tied_at_an_end_of_its_range() {
     let server = "workload: {amdahl: {tasks: 16, parallel_fraction: 1}}
 team: {agents: 4, profile: {latency: 10s}}
 servers: [{slots: 4, contention: 0.3}]";
-    let text = screen(server, "-r 2 --axis servers.0.slots=1,4 --axis servers.0.contention=0,1");
+    let text = screen(server, "-r 2 --axis servers.0.slots=1,4 --axis servers.0.contention=0,1.0");
     assert!(text.contains("to 2m 40s (1 slot, contention 0, and 2 other points)."), "{text}");
 
     let text = screen(FAN_OUT, "-r 2 -n 4 --axis workload.items=3,4,8");

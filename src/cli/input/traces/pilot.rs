@@ -6,6 +6,7 @@
 
 use std::path::{Path, PathBuf};
 
+use crate::cli::args::TypedChange;
 use crate::cli::input::table_file;
 use crate::cli::input::traces::disk::Disk;
 use crate::cli::terminal::console::Failure;
@@ -14,9 +15,9 @@ use crate::scenario::ScenarioFile;
 use crate::scenario::library::Files;
 use crate::trace::read::FileEnds;
 
-/// Returns true if one of these `PATH=VALUE` arguments is about votes.
-pub(in crate::cli) fn asks_for_votes<'a>(mut changes: impl Iterator<Item = &'a String>) -> bool {
-    changes.any(|change| change.split(['.', '=']).next().is_some_and(|key| key.trim() == "agreement"))
+/// Returns true if one of these changes is about votes.
+pub(in crate::cli) fn asks_for_votes<'a>(mut changes: impl Iterator<Item = &'a TypedChange>) -> bool {
+    changes.any(|change| change.path.split('.').next() == Some("agreement"))
 }
 
 /// Opens an Inspect log, or a folder of them, as a pilot. Returns `None` unless some log has several epochs.

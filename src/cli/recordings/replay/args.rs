@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use crate::cli::args::{PageArgs, PriceArgs, TraceArgs, file_of};
+use crate::cli::args::{ChangeParser, PageArgs, PriceArgs, TraceArgs, TypedChange, file_of};
 
 #[derive(Debug, clap::Args)]
 pub(in crate::cli) struct ReplayArgs {
@@ -12,10 +12,10 @@ pub(in crate::cli) struct ReplayArgs {
     pub(super) prices: PriceArgs,
     /// Predict how a team of this size would do the recorded work: 4, 1..8, 1,2,4
     #[arg(short = 'n', long)]
-    pub(super) agents: Option<String>,
+    pub(in crate::cli) agents: Option<String>,
     /// Predict how one or more other architectures would do the recorded work
     #[arg(short, long, alias = "architectures")]
-    pub(super) architecture: Option<String>,
+    pub(in crate::cli) architecture: Option<String>,
     /// Write a timeline chart of the replayed run with one row per agent
     #[arg(long, value_name = "FILE.svg", value_parser = file_of(&["svg"]))]
     pub(super) timeline: Option<PathBuf>,
@@ -26,11 +26,11 @@ pub(in crate::cli) struct ReplayArgs {
     #[arg(long, value_name = "FILE")]
     pub(super) trace_out: Option<PathBuf>,
     /// Predict the recorded work with a scenario key changed, repeatable: --set team.profile.error_rate=0.2
-    #[arg(long = "set", value_name = "PATH=VALUE")]
-    pub(super) set: Vec<String>,
+    #[arg(long = "set", value_name = "PATH=VALUE", value_parser = ChangeParser::SET)]
+    pub(in crate::cli) set: Vec<TypedChange>,
     /// Predict the recorded work for several values of a key, repeatable: --axis team.profile.error_rate=0,0.1,0.2
-    #[arg(long, value_name = "PATH=VALUES")]
-    pub(super) axis: Vec<String>,
+    #[arg(long, value_name = "PATH=VALUES", value_parser = ChangeParser::AXIS)]
+    pub(in crate::cli) axis: Vec<TypedChange>,
     /// Write the recorded work as a scenario for sweep, run, compare or check, instead of replaying it
     #[arg(long, value_name = "FILE.yaml", conflicts_with_all = ["timeline", "trace_out", "html"])]
     pub(super) save: Option<PathBuf>,

@@ -2,6 +2,8 @@
 //! keep the runs that the log was imported as.
 
 use crate::cli::args::{DecimalChoice, TraceArgs};
+use crate::cli::claim::traces::NewTraces;
+use crate::cli::claim::{Output, claim};
 use crate::cli::input::prices::Billing;
 use crate::cli::input::traces;
 use crate::cli::recordings::lone_durations;
@@ -29,6 +31,11 @@ struct LoggedReplay {
 pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
     let export_format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
     let Replayed { mut imported, pool, outcome } = replay_with_lone_durations(console, args)?;
+    if let (Some(run), Some(path)) = (&imported.only_run, &args.trace_out) {
+        let mut new = NewTraces::default();
+        new.add(&run.trace);
+        claim(path, Output::Trace(&new))?;
+    }
     traces::print_outcome_of_replay(console, outcome);
 
     // Ranking the roles of a workflow takes further simulations, so it is done only for output that people read.

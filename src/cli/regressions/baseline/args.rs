@@ -11,10 +11,10 @@ use crate::cli::regressions::timings_input::TableFlags;
 #[derive(Debug, Args)]
 pub(in crate::cli) struct RecordArgs {
     #[command(flatten)]
-    pub(super) scenario: ScenarioArgs,
+    pub(in crate::cli) scenario: ScenarioArgs,
     /// Architectures, instead of those of the scenario: preassigned,self_claim
     #[arg(short, long, alias = "architectures")]
-    pub(super) architecture: Option<String>,
+    pub(in crate::cli) architecture: Option<String>,
     /// Runs per point [default: the number in the scenario, within 10 to 200]
     #[arg(short, long, value_parser = TypedCount(clap::value_parser!(u64).range(2..=1_000_000)))]
     pub(super) reps: Option<u64>,

@@ -8,8 +8,9 @@ use super::new_baseline::NewBaseline;
 use super::paths::default_path;
 use super::record_series::SeriesBaseline;
 use super::record_timings::TimingsBaseline;
+use crate::cli::args::TypedChange;
 use crate::cli::claim::{Output, claim};
-use crate::cli::input::regular_file;
+use crate::cli::input::{overridden, regular_file};
 use crate::cli::regressions::baseline::args::RecordArgs;
 use crate::cli::regressions::baseline_input::BaselineInput;
 use crate::cli::regressions::series_input::SeriesInput;
@@ -42,7 +43,7 @@ pub(super) fn record(console: &Console, args: &RecordArgs) -> CommandResult {
         scenario: args.scenario.scenario.clone(),
         agents: args.scenario.agents.clone(),
         architecture: args.architecture.clone(),
-        set: args.scenario.set.clone(),
+        set: args.scenario.set.iter().map(TypedChange::assignment).collect(),
     };
     if source.scenario == "-" {
         return Err(Failure::Usage("baselines are found by scenario name; pass a file instead of stdin".to_owned()));
@@ -65,7 +66,9 @@ pub(super) fn record(console: &Console, args: &RecordArgs) -> CommandResult {
         input => input.map_err(|failure| with_hint_on_columns(&source.scenario, failure))?,
     };
 
+    input.check_flags(&args.scenario.set)?;
     let (prepared, reading) = input.prepare(&source, console.seed, None)?;
+    console.tell_later(overridden::by_settings(&prepared.file, &args.scenario.set));
     let asks_for_simulation = source.has_overrides() || args.reps.is_some() || prices.is_some();
     if prepared.is_recording() && !asks_for_simulation && is_stamped_table(&source.scenario, flags) {
         return record_timings(console, args, prices, table_options);

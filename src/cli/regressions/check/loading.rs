@@ -23,7 +23,9 @@ use crate::experiment::baseline::{BaselineKind, RecordedBaseline, ScenarioSource
 use crate::plan::ReadOptions;
 
 const OVERRIDES: Overrides = Overrides {
-    settings: |file, settings| input::axes(settings, None, None).ok()?.apply_settings(file).ok(),
+    settings: |file, settings| {
+        input::axes(&input::stored_settings(settings).ok()?, None, None).apply_settings(file).ok()
+    },
     teams: |file, agents, architecture| input::with_axes(file, &[], agents, architecture).ok(),
 };
 

@@ -11,7 +11,6 @@ mod in_folder;
 mod in_memory;
 mod job_script;
 mod measured;
-mod overridden;
 mod pilot;
 mod prepare;
 mod resumed_sizes;
@@ -21,16 +20,13 @@ mod show;
 mod stream;
 mod verify;
 
-use std::path::Path;
-
-use crate::cli::args::ScenarioArgs;
+use crate::cli::args::{ScenarioArgs, TypedChange};
 use crate::cli::input::agent_flags;
 use crate::cli::input::idle_settings;
 use crate::cli::input::job_flags::JobCommand;
 use crate::cli::input::traces::pilot::asks_for_votes;
-use crate::cli::input::{self, Input, InputOptions, profile_flag};
+use crate::cli::input::{self, Input, InputOptions, overridden};
 use crate::cli::scaling::sweep::args::SweepArgs;
-use crate::cli::scaling::sweep::overridden::TypedOption;
 use crate::cli::scaling::sweep::stream::PlannedSweep;
 use crate::cli::stored::totals;
 use crate::cli::terminal::console::{CommandResult, Console, Failure};
@@ -43,26 +39,16 @@ use crate::scenario::ScenarioFile;
 pub(in crate::cli) use answer::{check_limits_met, stored_origin};
 pub(in crate::cli) use show::{show, show_totals, write_findings};
 
-/// Returns the arguments with `--adaptive` and `--profile` expanded into the equivalent settings.
-fn expanded(typed: &SweepArgs) -> Result<SweepArgs, Failure> {
+/// Returns the arguments with `--adaptive` expanded into the equivalent settings.
+fn expanded(typed: &SweepArgs) -> SweepArgs {
     let mut args = typed.clone();
     if typed.adaptive {
-        args.scenario.set.push("adaptive=true".to_owned());
+        args.scenario.set.push(TypedChange::from_flag("--adaptive", "true", "adaptive"));
         if let Some(initial_reps) = args.reps.take() {
-            args.scenario.set.push(format!("replications={initial_reps}"));
+            args.scenario.set.push(TypedChange::from_flag("--reps", &initial_reps.to_string(), "replications"));
         }
     }
-    if let Some(profile) = &typed.job_flags.profile {
-        let setting = profile_flag::setting(profile, &[Path::new(&args.scenario.scenario)]).map_err(Failure::Usage)?;
-        if !profile_flag::is_list(profile) {
-            args.scenario.set.insert(0, setting);
-        } else if args.questions.find.is_some() {
-            return Err(Failure::Usage("--profile takes one value with --find; --between compares two".to_owned()));
-        } else {
-            args.questions.axis.insert(0, setting);
-        }
-    }
-    Ok(args)
+    args
 }
 
 /// Returns one of the given options whose effect on a series only a simulation can show. `args` are the expanded arguments.
@@ -78,10 +64,10 @@ fn simulating_option(args: &SweepArgs) -> Option<String> {
         return Some(option.to_owned());
     }
 
-    let settings = args.scenario.set.iter().filter(|setting| !agent_flags::is_from_model_flag(setting));
-    let settings = settings.map(|setting| ("--set", setting));
-    let (option, setting) = settings.chain(args.questions.axis.iter().map(|axis| ("--axis", axis))).next()?;
-    Some(agent_flags::as_typed(setting).unwrap_or_else(|| option.to_owned()))
+    let settings = &args.scenario.set;
+    let simulated = settings.iter().filter(|setting| !agent_flags::belongs_to_model(setting, settings));
+    let change = simulated.chain(&args.questions.axis).next()?;
+    Some(if change.is_from_flag() { change.to_string() } else { change.option.clone() })
 }
 
 fn with_limits(mut job: Job, args: &SweepArgs) -> Result<Job, Failure> {
@@ -94,13 +80,18 @@ fn with_limits(mut job: Job, args: &SweepArgs) -> Result<Job, Failure> {
     Ok(job)
 }
 
-fn notes_on_overridden_options(file: &ScenarioFile, typed: &SweepArgs) -> Vec<Note> {
-    let flags = typed.job_flags.typed().into_iter().map(|(flag, value, key)| TypedOption::new(flag, value, key));
-    overridden::notes(file, typed, flags.collect())
+fn notes_on_overridden_options(file: &ScenarioFile, args: &SweepArgs) -> Vec<Note> {
+    let mut flags = args.job_flags.typed();
+    flags.extend(args.architecture.as_deref().map(|names| ("--architecture", names, "architecture")));
+    flags.extend(args.scenario.agents.as_deref().map(|sizes| ("--agents", sizes, "agents")));
+
+    let mut settings = args.scenario.set.clone();
+    settings.extend(flags.into_iter().map(|(flag, value, key)| TypedChange::from_flag(flag, value, key)));
+    overridden::by_axes(file, &settings, &args.questions.axis)
 }
 
 pub(in crate::cli) fn sweep(console: &Console, typed: &SweepArgs) -> CommandResult {
-    let args = &expanded(typed)?;
+    let args = &expanded(typed);
     let figure = args.svg.as_deref();
     if args.brief {
         console.make_brief();
@@ -187,10 +178,8 @@ fn open_input(args: &SweepArgs) -> Result<Input, Failure> {
     let mut options = options.asking(&[], None, args.questions.between.as_deref());
     options.more_files.clone_from(&args.others);
     options.asked.takes_series = true;
-    options.asked.changes =
-        input::axes(&args.scenario.set, args.scenario.agents.as_deref(), args.architecture.as_deref())
-            .and_then(|changes| input::with_axis_options(changes, &args.questions.axis))
-            .unwrap_or_default();
+    let changes = input::axes(&args.scenario.set, args.scenario.agents.as_deref(), args.architecture.as_deref());
+    options.asked.changes = input::with_axis_options(changes, &args.questions.axis);
 
     let is_about_votes = asks_for_votes(args.scenario.set.iter().chain(&args.questions.axis));
     if args.describes_job() || !is_about_votes {
@@ -253,8 +242,12 @@ fn scenario_notes(console: &Console, input: &Input, args: &SweepArgs) -> Vec<Not
     };
     let mut notes = idle_settings::notes(&args.scenario, &build_question, None);
 
-    // A flag that loses to an axis has a note that says so.
-    let needs_no_note = |key: &str| agent_flags::is_typed(key) && overridden::has_axis(&input.file, args, key);
+    // An option that loses to an axis has a note that says so, if one of the two is a flag.
+    let axes = &args.questions.axis;
+    let needs_no_note = |key: &str| {
+        let has_flag = agent_flags::is_typed(&args.scenario.set, key) || agent_flags::is_typed(axes, key);
+        has_flag && overridden::last_axis(&input.file, axes, key).is_some()
+    };
     notes.retain(|note| note.code() != NO_EFFECT || !note.key().is_some_and(needs_no_note));
     notes
 }

@@ -18,17 +18,17 @@ const MAX_KEPT_RUNS: u64 = 1 << 18;
 /// Applies `--set`, `--agents`, `--architecture` and `--axis`. A sampled design or a sensitivity analysis needs only
 /// the ends of an axis, so a range such as `0..0.5` becomes `0,0.5`.
 pub(super) fn with_axes(job: &Job, args: &SweepArgs) -> Result<Job, Failure> {
-    let mut changes = input::axes(&args.scenario.set, args.scenario.agents.as_deref(), args.architecture.as_deref())?;
-    let is_sampled = args.design != "grid" || args.questions.sensitivity.is_some();
-    for axis in &args.questions.axis {
-        let (path, values) = input::split_axis(axis)?;
-        let values = match plain_range_ends(values) {
-            Some((low, high)) if is_sampled => format!("{low},{high}"),
-            _ => values.to_owned(),
-        };
-        changes = changes.axis_by("--axis", path, &values);
+    let mut axes = input::axes_in_force(job.scenario(), &args.questions.axis)?;
+    if args.design != "grid" || args.questions.sensitivity.is_some() {
+        for axis in &mut axes {
+            if let Some((low, high)) = plain_range_ends(&axis.value) {
+                axis.value = format!("{low},{high}");
+            }
+        }
     }
-    with_resumed_sizes(job.with_axes(&changes)?, args)
+
+    let changes = input::axes(&args.scenario.set, args.scenario.agents.as_deref(), args.architecture.as_deref());
+    with_resumed_sizes(job.with_axes(&input::with_axis_options(changes, &axes))?, args)
 }
 
 /// Returns the ends of a range such as `0..0.5`. Returns `None` if it has a comma, a parenthesis or a step.

@@ -67,7 +67,7 @@ pub(super) fn answer(
     }
 
     let sizes = args.scenario.agents.as_deref();
-    let pool = input::with_seed(input::axes(&[], sizes, None)?, console.seed).apply(input.file.clone())?;
+    let pool = input::with_seed(input::axes(&[], sizes, None), console.seed).apply(input.file.clone())?;
     if args.dry_run {
         return Err(Failure::Usage(
             "--dry-run does not apply to a series, whose sizes are measured already".to_owned(),
@@ -80,7 +80,7 @@ pub(super) fn answer(
     let files = SeriesFiles { page: args.page.html.as_deref(), figure, folder: args.output.as_deref(), missing: &[] };
     let mut recordings = vec![Path::new(&args.scenario.scenario)];
     recordings.extend(more_files.iter().map(PathBuf::as_path));
-    let model = agent_flags::model().map(str::to_owned);
+    let model = agent_flags::model(&args.scenario.set).map(str::to_owned);
     let options = SeriesOptions { deadline: args.deadline.clone(), budget: args.budget.clone(), model };
     let question = SeriesQuestion { series: Arc::clone(series), has_sizes: sizes.is_some(), options };
     emit(console, recording, &question, &pool, &recordings, files)?;

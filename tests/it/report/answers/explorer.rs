@@ -155,7 +155,7 @@ fn sweep_of_over_ten_thousand_points_is_thinned_and_keeps_the_ends() {
 fn option_that_loses_to_an_axis_gets_a_note() {
     for (options, note, winner) in [
         (
-            "--error-rate 0,0.1 --axis error_rate=0.2,0.3",
+            "--axis error_rate=0.2,0.3 --error-rate 0,0.1",
             "--error-rate 0,0.1 overrides --axis error_rate=0.2,0.3",
             "10 %",
         ),

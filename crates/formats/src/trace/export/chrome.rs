@@ -18,13 +18,18 @@ use crate::trace::run_classes;
 use crate::trace::run_times::cause_name;
 
 /// The first bytes of every file, by which brooks recognizes its own export.
-pub const OPENING: &str = "{\"displayTimeUnit\":\"ms\",\"otherData\":";
+pub(in crate::trace) const OPENING: &str = "{\"displayTimeUnit\":\"ms\",\"otherData\":";
 /// What to do instead of reading such a file.
 pub const NOT_READ: &str = "this is a trace for Perfetto or Chrome, which brooks writes but does not read; write the run \
                             with --trace-out NAME.steps.jsonl instead";
 
 /// Id of the thread of the rounds. The threads of the agents follow from 1.
 const ROUNDS: u32 = 0;
+
+/// Returns true if brooks has written the file that starts with `head`.
+pub fn is_own(head: &str) -> bool {
+    head.starts_with(OPENING) && head.contains("\"producer\":\"brooks")
+}
 
 /// Formats a run as JSON for `chrome://tracing` or Perfetto. Equal logs give equal bytes.
 pub fn write(run: &RunFacts, log: &Log) -> String {
