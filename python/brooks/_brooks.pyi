@@ -133,7 +133,7 @@ class Table:
     def chosen(self) -> list[dict[str, Any]]:
         """The team to use under each condition: `chosen` of `brooks sweep --format json`.
 
-        `open` is true if more agents keep helping. There is no team if none meets the `deadline` and the `budget`.
+        There is no team if more agents keep helping, or if none meets the `deadline` and the `budget`.
         """
     def to_csv(self, path: str | os.PathLike[str]) -> None:
         """Writes the same bytes as `sweep.csv` of `brooks sweep`."""

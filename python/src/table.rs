@@ -431,7 +431,7 @@ impl Table {
 
     /// The team to use under each condition: `chosen` of `brooks sweep --format json`.
     ///
-    /// `open` is true if more agents keep helping. There is no team if none meets the `deadline` and the `budget`.
+    /// There is no team if more agents keep helping, or if none meets the `deadline` and the `budget`.
     fn chosen<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         let text = work::run(py, 0, None, |_| self.answer().map(|answer| answer.chosen_json().to_string()))?;
         py.import("json")?.getattr("loads")?.call1((text.map_err(PyValueError::new_err)?,))

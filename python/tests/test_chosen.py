@@ -27,7 +27,7 @@ BATCH = {"tasks": 1300, "latency": "5s"}
 def test_batch_without_a_limit_is_open():
     answer = brooks.advise(**BATCH)
     assert answer["text"].startswith("More agents keep helping")
-    assert [(team["agents"], team["open"]) for team in answer["answer"]["chosen"]] == [(64, True)]
+    assert answer["answer"]["chosen"] == []
 
 
 @pytest.mark.parametrize("deadline", ["10m", 600])

@@ -68,9 +68,13 @@ pub(super) fn describe_search(
         }
     }
     let advised_row = advised.and_then(|team| team.runs.row());
-    let advised_index = advised.and_then(|team| {
+    let index_of = |team: &CandidateTeam| {
         rows.iter().position(|row| row.agents == team.agents && row.architecture == team.architecture)
-    });
+    };
+    let advised_index = advised.and_then(index_of);
+    // A client that waits would help the team that lost calls have ruled out.
+    let refused = result.rule_choice().and_then(|choice| result.team(choice.losing_calls?)).or(advised);
+    let refused_row = refused.and_then(|team| index_of(team).zip(team.runs.row()));
     let summary = SweepSummary::new(&SweepResult { rows, ..as_sweep("", 0, "", &[]) }, focus, None);
 
     if let Some((trade_off, index)) = trade_off.zip(advised_index) {
@@ -78,7 +82,7 @@ pub(super) fn describe_search(
     }
 
     let mut setting = RunSetting::new(&summary, advised_row.is_some_and(has_lead));
-    setting.waiting_client = advised_index.zip(advised_row).and_then(|(index, row)| summary.waiting_client(index, row));
+    setting.waiting_client = refused_row.and_then(|(index, row)| summary.waiting_client(index, row));
     setting.request_pace = advised_index.zip(advised_row).and_then(|(index, row)| summary.request_pace(index, row));
     // The agents of a mix are not those of the scenario.
     if result.teams.iter().any(|team| team.mix.is_some()) {

@@ -211,7 +211,7 @@ impl<'a> Answer<'a> {
     }
 
     /// Returns the team that the headline names, or one for each condition of the sweep. There is none if nothing is
-    /// advised, or if the answer has no rows.
+    /// advised, as when more agents keep helping, or if the answer has no rows.
     pub fn chosen(&self) -> Vec<ChosenTeam> {
         self.advice.sweep().map_or_default(|rows| ChosenTeam::all(&rows))
     }
@@ -327,8 +327,8 @@ impl<'a> Answer<'a> {
     /// Returns the sentences with which the screen opens, if this kind of answer shows curves.
     #[doc(hidden)]
     pub fn opening(&self) -> Option<Vec<String>> {
-        let sentences = self.curves()?.opening();
-        Some(self.study(Studies::DEFAULTS).with_premise(sentences))
+        let curves = self.curves()?;
+        Some(curves.opening(&self.study(Studies::DEFAULTS).additions()))
     }
 
     /// Returns the key `summary` of the JSON document.

@@ -19,8 +19,7 @@ pub struct ChosenTeam {
     pub tied_rows: Vec<usize>,
     /// False if more runs could change the choice.
     pub is_settled: bool,
-    /// True if nothing in the job sets a size, so that more agents keep helping. The team is then only the best of the
-    /// default sizes, and the headline gives a trade-off instead.
+    /// It is never true, because no team is chosen while more agents keep helping.
     pub is_open: bool,
     /// Its time, its cost and all other simulated figures.
     pub result: PointResult,
@@ -39,7 +38,7 @@ impl ChosenTeam {
                 axes: sweep.axes.iter().cloned().zip(team.axes.iter().cloned()).collect(),
                 tied_rows: advised.ties,
                 is_settled: advised.is_settled,
-                is_open: table.summary().is_open(advised.row),
+                is_open: false,
                 result: team.clone(),
             });
         }

@@ -14,8 +14,7 @@ use crate::prediction::answer::Findings;
 use crate::problem::Note;
 use crate::report::answer::{Advice, Audience, Frame};
 use crate::report::answer_page::AnswerPage;
-use crate::report::document::{Detail, Document, Report};
-use crate::report::measured::advice::MeasuredHeadline;
+use crate::report::document::{Detail, Document, Headline, Report, Role};
 use crate::report::measured::{advice, chart, errors};
 use crate::report::recordings::rates;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -41,30 +40,20 @@ pub(crate) struct Rendering<'a> {
 impl<'a> Rendering<'a> {
     /// Returns the opening lines of the screen: any warnings, the advice or the refusal, and its caveats.
     pub(crate) fn headline(&self) -> Vec<String> {
-        self.measured_headline().around(self.with_premise(self.advice.headline()))
+        self.advice.headline().merged(&self.additions()).into_lines()
     }
 
-    fn frame(&self) -> Frame {
-        Frame {
-            headline: self.headline(),
-            premise: self.premise.as_ref().map(|premise| premise.text.clone()),
-            stream_warning: self.advice.stream_warning(),
-        }
+    pub(crate) fn frame(&self) -> Frame {
+        Frame { headline: self.headline(), additions: self.additions(), stream_warning: self.advice.stream_warning() }
     }
 
-    /// Puts the line on a default, if there is one, after the advice and its reason.
-    pub(super) fn with_premise(&self, mut headline: Vec<String>) -> Vec<String> {
-        if let Some(premise) = &self.premise {
-            headline.insert(headline.len().min(self.advice.premise_position()), premise.text.clone());
-        }
-        headline
-    }
-
-    /// Like `with_premise`, for a document that opens with the headline.
-    fn add_premise(&self, document: &mut Document) {
-        if let Some(premise) = &self.premise {
-            document.insert_into_answer(self.advice.premise_position(), &premise.text);
-        }
+    /// Returns the lines that the studies and the measurements add to the headline of the advice.
+    pub(crate) fn additions(&self) -> Headline {
+        let measured = match (self.comparison_to_add(), self.findings) {
+            (Some((sweep, _)), Some(findings)) => advice::headline(sweep, findings),
+            _ => Headline::default(),
+        };
+        measured.with(Role::Premise, self.premise.as_ref().map(|premise| premise.text.clone()))
     }
 
     /// Returns all reasons to distrust the figures.
@@ -87,9 +76,8 @@ impl<'a> Rendering<'a> {
         assumptions::assumed_line(&self.assumptions_not_in_headline())
     }
 
-    /// Ends a document with the assumptions, and adds any learned rates. The headline may get one assumption too.
+    /// Ends a document with the assumptions, and adds any learned rates.
     pub(crate) fn add_assumptions(&self, document: &mut Document, detail: Detail) {
-        self.add_premise(document);
         if let Some(file) = self.learned {
             rates::words::add_to(document, file, detail);
         }
@@ -125,14 +113,6 @@ impl<'a> Rendering<'a> {
         if self.advice.shows_measurements() { None } else { Some(comparison) }
     }
 
-    /// Returns the lines that the measurements add to the headline.
-    pub(crate) fn measured_headline(&self) -> MeasuredHeadline {
-        match (self.comparison_to_add(), self.findings) {
-            (Some((sweep, _)), Some(findings)) => MeasuredHeadline::new(sweep, findings),
-            _ => MeasuredHeadline::default(),
-        }
-    }
-
     /// Returns the key `measured` of the JSON document, if the sweep has measurements.
     pub(crate) fn measured_json(&self) -> Option<Value> {
         let (sweep, measured) = self.comparison()?;
@@ -149,7 +129,6 @@ impl<'a> Rendering<'a> {
     /// Adds the measurements to a document that has the advice and its findings.
     pub(crate) fn add_measurements(&self, document: &mut Document, detail: Detail) {
         if let Some((sweep, measured)) = self.comparison_to_add() {
-            self.measured_headline().add_to(document);
             errors::add(document, sweep, measured, detail);
         }
     }
@@ -161,8 +140,7 @@ impl<'a> Rendering<'a> {
 
     /// Returns the headline, the main chart, the main table and the notes, for a front end with its own layout.
     pub(crate) fn outline(&self, is_narrow: bool) -> AnswerPage {
-        let mut outline = self.advice.outline(is_narrow);
-        outline.verdict = self.measured_headline().around(self.with_premise(outline.verdict));
+        let mut outline = self.advice.outline(is_narrow, &self.additions());
         // `method` holds the lines that explain how the figures were obtained.
         if let Some((sweep, measured)) = self.comparison_to_add() {
             outline.method.extend(errors::beside_finding(sweep, measured));
@@ -178,7 +156,7 @@ impl<'a> Rendering<'a> {
     pub(crate) fn screen_json(&self) -> Value {
         let detail = Detail::FRONT_END;
         let mut document = self.advice.document(detail);
-        self.add_premise(&mut document);
+        document.extend_answer(&self.additions());
         self.add_measurements(&mut document, detail);
         if let Some(file) = self.learned {
             rates::words::add_to(&mut document, file, detail);
@@ -190,14 +168,12 @@ impl<'a> Rendering<'a> {
     }
 
     pub(crate) fn page(&self, origin: &Provenance, is_verbose: bool) -> Document {
-        let mut explored = self.advice.explored();
-        if self.premise.is_some() {
-            explored = explored.map(|answer| answer.with_headline(self.headline()));
-        }
+        let additions = self.additions();
+        let explored = self.advice.explored().map(|answer| answer.with_additions(&additions));
         let with_explorer = explored.and_then(|answer| answer.page(origin, self.assumptions()));
         let mut page = with_explorer.unwrap_or_else(|| {
             let mut page = self.advice.page(origin, is_verbose);
-            self.add_premise(&mut page);
+            page.extend_answer(&additions);
             assumptions::add_to_page(&mut page, self.assumptions());
             page
         });
@@ -249,6 +225,7 @@ impl crate::report::laws::fit_of_sweep::SweepJudgement for Rendering<'_> {
 impl Report for Rendering<'_> {
     fn document(&self, detail: Detail) -> Document {
         let mut document = self.advice.document(detail);
+        document.extend_answer(&self.additions());
         self.add_measurements(&mut document, detail);
         self.add_assumptions(&mut document, detail);
         document

@@ -642,7 +642,7 @@ fn selection_end(report: &OptimalReport, has_selected_team: bool) -> SelectionEn
     }
 
     // The first line of the headline holds the refusal.
-    SelectionEnd::without_team(result, report.headline().swap_remove(0))
+    SelectionEnd::without_team(result, report.headline().into_lines().swap_remove(0))
 }
 
 /// Returns the variant and the size of a row's team, or `None` if the row belongs to none of the `variants`.

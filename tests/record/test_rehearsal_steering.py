@@ -151,7 +151,9 @@ def test_edited_program_is_swapped_against_itself(rehearser: Rehearser) -> None:
 def test_program_without_a_size_can_be_gated(rehearser: Rehearser) -> None:
     command = [*rehearser.python(REVIEWERS), "3"]
     rehearser.record(command)
-    assert len(rehearser.rehearse(command, sizes="").rows) == 4
+    result = rehearser.rehearse(command, sizes="")
+    assert len(result.rows) == 4
+    assert result.stdout.startswith("The program takes") and "size 1" not in result.stdout, result.stdout
     assert rehearser.result(rehearser.brooks("baseline", "record", "rehearsal.jsonl")).code == 0
 
     rehearser.python(REVIEWERS.replace("range(n)", "range(2 * n)"))

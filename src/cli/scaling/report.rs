@@ -132,6 +132,7 @@ fn print_prose_summary(console: &Console, answer: &Answer<'_>, page: &WrittenPag
     }
 
     let mut document = sections.document(console.detail());
+    document.extend_answer(&rendering.additions());
     rendering.add_assumptions(&mut document, console.detail());
     document.paragraphs([format!("Charts and all points: {}", page.path.display())]);
     document.footer(&footer(sweep_result.seed, &command()));
@@ -152,13 +153,10 @@ fn print_data_summary(
     let Some(sweep_answer) = rendering.sweep() else { return console.emit(&rendering, None) };
     let report = SweepReport { sweep: sweep_answer.sweep(), origin };
 
-    let simulated_verdict = match answer.curves() {
-        Some(curves) => report.verdict_of(&curves),
-        None => sweep_answer.headline(),
-    };
-    let verdict = full_verdict(&rendering, simulated_verdict, page.missing_warning);
+    let remarks = answer.curves().map_or_default(|curves| report.remarks_on(&curves));
+    let verdict = full_verdict(&rendering, remarks, page.missing_warning);
 
-    let mut json = report.json_of(&sweep_answer, &verdict);
+    let mut json = report.json_of(&sweep_answer, &rendering.frame(), &verdict);
     add_page_fields(&mut json, &rendering, page);
 
     // CSV has no room for assumptions, or for doubts (reasons to distrust a figure), so they go to stderr.
@@ -183,11 +181,10 @@ fn print_data_summary(
     console.emit(&WithFooter { report: &summary, seed: Some(seed), command: command() }, None)
 }
 
-/// Surrounds the verdict of the simulation with the sentences on real measurements, and puts the warning about missing
-/// points first.
-fn full_verdict(answer: &Rendering<'_>, simulated_verdict: Vec<String>, missing_warning: &str) -> Vec<String> {
-    let mut verdict = answer.measured_headline().around(simulated_verdict);
-    verdict.extend(answer.measured_sentences());
+/// Returns the headline, the `remarks` on the curves and the sentences on real measurements. The warning about missing
+/// points comes first.
+fn full_verdict(answer: &Rendering<'_>, remarks: Vec<String>, missing_warning: &str) -> Vec<String> {
+    let mut verdict = [answer.headline(), remarks, answer.measured_sentences()].concat();
     if !missing_warning.is_empty() {
         // The verdict may already contain the warning. It must appear once, at the top.
         verdict.retain(|line| line != missing_warning);

@@ -12,6 +12,7 @@ use crate::experiment::result::{curve_of, is_agents};
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::prediction::answer::{AdvisedRow, Findings};
 use crate::problem::Note;
+use crate::report::document::Headline;
 use crate::report::measured::advice::overruling_among;
 use crate::report::sweeps::rows::Series;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -21,18 +22,12 @@ use crate::report::wording::terms::Terms;
 use crate::report::wording::{causes, explanations};
 
 /// The sentences around an answer, complete with what the studies and the measurements add to them.
+#[derive(Default)]
 pub(crate) struct Frame {
     pub(crate) headline: Vec<String>,
-    /// The line on a default, which the headline contains.
-    pub(crate) premise: Option<String>,
+    /// The added lines, which the headline contains.
+    pub(crate) additions: Headline,
     pub(crate) stream_warning: Option<Note>,
-}
-
-impl Frame {
-    /// Returns the frame of an answer to which nothing is added.
-    pub(crate) fn of_rows(answer: &SweepAnswer<'_>) -> Frame {
-        Frame { headline: answer.headline(), premise: None, stream_warning: answer.stream_warning() }
-    }
 }
 
 /// The parts of a sweep's document that depend on the kind of its input.
@@ -99,8 +94,12 @@ impl SweepDocument<'_> {
 
 /// Returns the verdict of the scaling laws on one curve.
 fn curve_fits(answer: &SweepAnswer<'_>, curve: &Curve<'_>) -> Value {
-    let verdict = CurveVerdict::new(curve, answer.sweep().is_scaled(curve.rows[0]));
-    let mut fits = fits::verdict_json(&verdict, Terms::of(&answer.findings().focus));
+    let sweep = answer.sweep();
+    let verdict = CurveVerdict::new(curve, sweep.is_scaled(curve.rows[0]));
+    let on_laws = sweep.rows.element_offset(curve.rows[0]).and_then(|row| answer.summary().verdicts.of_row(row));
+    let gunther = on_laws.and_then(|on_laws| on_laws.fit.as_ref());
+
+    let mut fits = fits::verdict_json(&verdict, gunther, Terms::of(&answer.findings().focus));
     fits["curve"] = curve.label.as_str().into();
     fits
 }
@@ -123,12 +122,13 @@ fn contest_json(answer: &SweepAnswer<'_>, (rows, advised): &Contest, text: Optio
         }
     }
 
-    let agents = decision.size(sweep, *advised);
-    let architecture = advised.map(|row| sweep.architecture(&sweep.rows[row]));
+    let named = answer.unless_open(*advised);
+    let agents = decision.size(sweep, named);
+    let architecture = named.map(|row| sweep.architecture(&sweep.rows[row]));
     // The format has the key `agents_least`, which always equals `agents`.
     json!({
         "for": curve_of(&paths, &values), "agents": agents, "agents_least": agents, "architecture": architecture,
-        "text": text,
+        "open": named != *advised, "text": text,
     })
 }
 
@@ -167,7 +167,7 @@ pub(crate) fn chosen(answer: &SweepAnswer<'_>) -> Value {
     answer.chosen_rows().iter().map(|row| advised_team(answer, row)).collect()
 }
 
-/// Returns one advised team, with the rows of the other teams that tie with it.
+/// Returns one advised team, with the rows of the other teams that tie with it. Only the team of a series can be `open`.
 fn advised_team(answer: &SweepAnswer<'_>, advised: &AdvisedRow) -> Value {
     let sweep = answer.sweep();
     let index = advised.row;
@@ -182,7 +182,7 @@ fn advised_team(answer: &SweepAnswer<'_>, advised: &AdvisedRow) -> Value {
     json!({
         "row": index, "agents": row.agents, "architecture": sweep.architecture(row), "axes": axes,
         "time_s": time, "tied_rows": advised.ties, "settled": advised.is_settled, "demand": demand,
-        "open": answer.summary().is_open(index),
+        "open": false,
     })
 }
 

@@ -15,7 +15,7 @@ use serde_json::Value;
 use crate::experiment::assumptions::Assumption;
 use crate::problem::Note;
 use crate::report::answer_page::AnswerPage;
-use crate::report::document::{Detail, Document};
+use crate::report::document::{Detail, Document, Headline};
 use crate::report::recordings::workflow::WorkflowReport;
 use crate::report::sweeps::rows::Series;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -49,10 +49,13 @@ pub(crate) enum Explored<'a> {
 }
 
 impl Explored<'_> {
-    /// Replaces the headline of an answer about teams.
-    pub(crate) fn with_headline(self, headline: Vec<String>) -> Self {
+    /// Adds lines to the headline of an answer about teams.
+    pub(crate) fn with_additions(self, additions: &Headline) -> Self {
         match self {
-            Explored::Teams(answer) => Explored::Teams(answer.with_headline(headline)),
+            Explored::Teams(answer) => {
+                let headline = answer.lines().merged(additions);
+                Explored::Teams(answer.with_headline(headline))
+            }
             workflow @ Explored::Workflow(..) => workflow,
         }
     }
@@ -85,12 +88,7 @@ pub(crate) trait Advice: Send + Sync {
     fn csv(&self) -> String;
 
     /// Returns the advice, or the reason why none can be given, followed by any caveats.
-    fn headline(&self) -> Vec<String>;
-
-    /// Returns the index in the headline at which a premise belongs, which is after the advice and its reason.
-    fn premise_position(&self) -> usize {
-        1
-    }
+    fn headline(&self) -> Headline;
 
     /// Returns the reasons to distrust the figures. The text for people already shows them below the advice. `Answer`
     /// adds them to the formats for programs.
@@ -134,17 +132,21 @@ pub(crate) trait Advice: Send + Sync {
         let decision = &answer.findings().decision;
         let only_advised_row = match answer.advised_slots[..] {
             [row] => Some(row),
-            _ => decision.only,
+            _ => answer.unless_open(decision.only),
         };
         decision.size(answer.sweep(), only_advised_row)
     }
 
     /// Returns the parts of the page, for a front end with its own layout. The first picture and the first table show
-    /// the points, and the last table has the most detail.
-    fn outline(&self, _is_narrow: bool) -> AnswerPage {
-        let mut outline = self.document(Detail::PAGE).into_outline();
+    /// the points, and the last table has the most detail. The `additions` join the headline.
+    fn outline(&self, _is_narrow: bool, additions: &Headline) -> AnswerPage {
+        let mut document = self.document(Detail::PAGE);
+        document.extend_answer(additions);
+        let mut outline = document.into_outline();
+
         // A page puts some caveats below its tables.
-        let caveats: Vec<String> = self.headline().into_iter().filter(|line| outline.method.contains(line)).collect();
+        let mut caveats = self.headline().into_lines();
+        caveats.retain(|line| outline.method.contains(line));
         outline.method.retain(|line| !caveats.contains(line));
         outline.verdict.extend(caveats);
         outline

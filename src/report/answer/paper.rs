@@ -9,7 +9,7 @@ use crate::experiment::measured::{PaperGap, PaperReproduction};
 use crate::problem::Note;
 use crate::report::answer::teams::TeamsAdvice;
 use crate::report::answer::{Advice, Frame};
-use crate::report::document::{Detail, Document, TableFit};
+use crate::report::document::{Detail, Document, Headline, Role, TableFit};
 use crate::report::footer;
 use crate::report::measured::paper_words::{self, CAPTION, FITTED, HEADLINE_CAPTION, METHOD, TITLE};
 use crate::report::measured::{errors, paper_charts, paper_gap};
@@ -40,7 +40,7 @@ impl Advice for PaperAdvice {
     fn document(&self, detail: Detail) -> Document {
         let paper = &self.paper;
         let mut document = Document::titled(format!("{TITLE}, reproduced"));
-        document.wrapped_headline(self.headline()).gap();
+        document.answer(&self.headline()).gap();
         if let Some(table) = paper_words::headline_table(paper, detail.is_screen()) {
             document.captioned_table(HEADLINE_CAPTION, table, TableFit::Whole).gap();
         }
@@ -86,12 +86,9 @@ impl Advice for PaperAdvice {
         self.teams.csv()
     }
 
-    fn headline(&self) -> Vec<String> {
-        let mut sentences = paper_words::headline(&self.paper);
-        if self.paper.has_few_runs() {
-            sentences.push(FEW_RUNS.to_owned());
-        }
-        sentences
+    fn headline(&self) -> Headline {
+        let few_runs = self.paper.has_few_runs().then(|| FEW_RUNS.to_owned());
+        Headline::new(paper_words::headline(&self.paper)).with(Role::Warning, few_runs)
     }
 
     fn doubts(&self) -> Vec<Note> {

@@ -7,7 +7,7 @@ use crate::problem::Note;
 use crate::report::DiagnosedRun;
 use crate::report::answer::{Advice, Audience, Frame, WorkflowView};
 use crate::report::diagrams::timeline::Timeline;
-use crate::report::document::{Detail, Document, Report};
+use crate::report::document::{Detail, Document, Headline, Report, Role};
 use crate::report::runs::run::RunReport;
 use crate::report::sweeps::sweep_page::Provenance;
 
@@ -67,13 +67,11 @@ impl Advice for RunAdvice<'_> {
         doubts
     }
 
-    fn headline(&self) -> Vec<String> {
+    fn headline(&self) -> Headline {
         if let Some(workflow) = self.workflow.shown() {
             return workflow.headline();
         }
-        let mut lines = self.diagnosed.opening();
-        lines.extend(sentences(&self.doubts));
-        lines
+        Headline::new(self.diagnosed.opening()).with(Role::Warning, sentences(&self.doubts))
     }
 
     fn stream_warning(&self) -> Option<Note> {

@@ -8,7 +8,7 @@ use crate::experiment::anchor::Anchor;
 use crate::prediction::what_if::{RecordedSession, Reproduction, WhatIfAnswer};
 use crate::problem::Note;
 use crate::report::answer::{Advice, Frame, TeamsAdvice};
-use crate::report::document::{Detail, Document};
+use crate::report::document::{Detail, Document, Headline};
 use crate::report::recordings::session::SessionReport;
 use crate::report::recordings::what_if::WhatIfReport;
 use crate::report::sweeps::rows;
@@ -55,7 +55,7 @@ impl Advice for SessionAdvice<'_> {
         self.report().doubts()
     }
 
-    fn headline(&self) -> Vec<String> {
+    fn headline(&self) -> Headline {
         self.report().headline()
     }
 

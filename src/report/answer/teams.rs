@@ -12,8 +12,7 @@ use crate::problem::Note;
 use crate::report::answer::data::SweepDocument;
 use crate::report::answer::{Advice, Explored, Frame};
 use crate::report::answer_page::AnswerPage;
-use crate::report::document::{Detail, Document};
-use crate::report::measured::advice::MeasuredHeadline;
+use crate::report::document::{Detail, Document, Headline};
 use crate::report::recordings::rates;
 use crate::report::sweeps::charts::caption;
 use crate::report::sweeps::rows::Series;
@@ -67,23 +66,19 @@ impl Advice for TeamsAdvice {
         self.findings.doubts.clone()
     }
 
-    fn headline(&self) -> Vec<String> {
-        self.answer().headline()
-    }
-
-    fn premise_position(&self) -> usize {
-        self.answer().premise_position()
+    fn headline(&self) -> Headline {
+        self.answer().lines()
     }
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {
         Some(self.answer())
     }
 
-    fn outline(&self, is_narrow: bool) -> AnswerPage {
+    fn outline(&self, is_narrow: bool, additions: &Headline) -> AnswerPage {
         let answer = self.answer();
         let chart = if is_narrow { answer.narrow_chart() } else { answer.chart() };
         AnswerPage {
-            verdict: answer.headline(),
+            verdict: answer.lines().merged(additions).into_lines(),
             pictures: chart.map(|chart| (String::new(), chart)).into_iter().collect(),
             tables: vec![(String::new(), answer.table())],
             method: answer.all_notes(),
@@ -117,12 +112,6 @@ impl Advice for TeamsAdvice {
     }
 
     fn explored(&self) -> Option<Explored<'_>> {
-        let mut answer = self.answer();
-        let measured = MeasuredHeadline::new(&self.result, &self.findings);
-        if !measured.is_empty() {
-            let headline = measured.around(answer.headline());
-            answer = answer.with_headline(headline);
-        }
-        Some(Explored::Teams(answer))
+        Some(Explored::Teams(self.answer()))
     }
 }

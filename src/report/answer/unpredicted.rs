@@ -5,7 +5,7 @@ use serde_json::Value;
 use crate::experiment::advice::RealRun;
 use crate::problem::Note;
 use crate::report::answer::{Advice, Frame, TeamsAdvice};
-use crate::report::document::{Detail, Document};
+use crate::report::document::{Detail, Document, Headline};
 use crate::report::recordings::real_run::UnpredictedReport;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
 
@@ -37,7 +37,7 @@ impl Advice for UnpredictedAdvice {
         self.teams.doubts()
     }
 
-    fn headline(&self) -> Vec<String> {
+    fn headline(&self) -> Headline {
         self.report().headline()
     }
 

@@ -6,7 +6,7 @@ use crate::experiment::pilot::PilotSweep;
 use crate::problem::Note;
 use crate::report::answer::{Advice, Frame};
 use crate::report::answer_page::AnswerPage;
-use crate::report::document::{Detail, Document, Report};
+use crate::report::document::{Detail, Document, Headline, Report};
 use crate::report::pilot::PilotReport;
 use crate::report::sweeps::rows::Series;
 use crate::scenario::ScenarioFile;
@@ -40,8 +40,8 @@ impl Advice for VotesAdvice<'_> {
         self.report().doubts()
     }
 
-    fn headline(&self) -> Vec<String> {
-        self.report().headline()
+    fn headline(&self) -> Headline {
+        Headline::new(self.report().headline())
     }
 
     fn chosen_json(&self) -> Value {
@@ -60,8 +60,10 @@ impl Advice for VotesAdvice<'_> {
         if let [rule] = self.sweep.question.rules[..] { Some(self.sweep.advised(rule).votes) } else { None }
     }
 
-    fn outline(&self, _: bool) -> AnswerPage {
-        AnswerPage { title: "How many votes?".to_owned(), ..self.document(Detail::PAGE).into_outline() }
+    fn outline(&self, _: bool, additions: &Headline) -> AnswerPage {
+        let mut document = self.document(Detail::PAGE);
+        document.extend_answer(additions);
+        AnswerPage { title: "How many votes?".to_owned(), ..document.into_outline() }
     }
 
     fn chart(&self) -> Option<String> {

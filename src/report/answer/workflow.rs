@@ -10,7 +10,7 @@ use crate::prediction::answer::Findings;
 use crate::problem::Note;
 use crate::report::answer::data::SweepDocument;
 use crate::report::answer::{Advice, Audience, Explored, Frame};
-use crate::report::document::{Detail, Document, Report};
+use crate::report::document::{Detail, Document, Headline, Report, Role};
 use crate::report::recordings::workflow::{CapacityReport, WorkflowReport};
 use crate::report::sweeps::rows;
 use crate::report::sweeps::sweep_answer::SweepAnswer;
@@ -99,7 +99,7 @@ impl Advice for WorkflowAdvice {
         self.report.doubts()
     }
 
-    fn headline(&self) -> Vec<String> {
+    fn headline(&self) -> Headline {
         self.report.headline()
     }
 
@@ -138,7 +138,7 @@ impl Advice for CapacityReport {
         CapacityReport::doubts(self)
     }
 
-    fn headline(&self) -> Vec<String> {
-        [vec![self.verdict()], sentences(&CapacityReport::doubts(self))].concat()
+    fn headline(&self) -> Headline {
+        Headline::new(vec![self.verdict()]).with(Role::Warning, sentences(&CapacityReport::doubts(self)))
     }
 }

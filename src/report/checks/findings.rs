@@ -229,9 +229,11 @@ fn clear_findings(comparison: &RequestComparison) -> impl Iterator<Item = &StepF
     comparison.findings.iter().filter(|finding| finding.certainty == Certainty::Clear)
 }
 
-/// Returns the first clear worsening, or else a suspected cut-off or runaway loop, or else the first clear improvement.
+/// Returns the first clear worsening, or else fewer calls, or else a suspected cut-off or runaway loop, or else the first
+/// clear improvement.
 fn leading_finding(comparison: &RequestComparison) -> Option<&StepFinding> {
-    let first_worsening = clear_findings(comparison).find(|finding| finding.is_worse());
+    let worsenings = clear_findings(comparison).filter(|finding| finding.is_worse());
+    let first_worsening = worsenings.min_by_key(|finding| finding.may_be_lost_work());
     // Replies that are cut off are shorter, which must not be reported as a saving.
     let suspected_fault =
         comparison.suspicions().find(|finding| matches!(finding.metric, StepMetric::CutOff | StepMetric::Runaway(_)));
@@ -319,7 +321,11 @@ pub(super) fn describe_finding(comparison: &RequestComparison, finding: &StepFin
         (None, _) => String::new(),
     };
     let effect = effect_per_request(comparison, finding);
-    let caveat = if finding.certainty == Certainty::Clear { "" } else { ", which may be chance" };
+    let caveat = match finding.certainty {
+        _ if finding.may_be_lost_work() => ", which may mean that work was lost",
+        Certainty::Clear => "",
+        _ => ", which may be chance",
+    };
     format!("{subject}{}{effect}{caveat}", describe_change(comparison, finding))
 }
 

@@ -4,7 +4,7 @@ use std::ops::Deref;
 use std::path::Path;
 
 use crate::experiment::baseline::judging::Verdict;
-use crate::experiment::baseline::requests::Certainty;
+use crate::experiment::baseline::requests::{Certainty, StepFinding};
 use crate::experiment::baseline::{CheckVerdict, Overall, RuleOutcome};
 use crate::problem::Note;
 use crate::report::checks::curve_change::{self, CurveChange};
@@ -214,6 +214,9 @@ impl CheckResult {
         let mut parts = vec![findings::headline(steps)];
         if steps.is_better() {
             parts.push("this is better, so the baseline is out of date".to_owned());
+        }
+        if steps.findings.iter().any(StepFinding::may_be_lost_work) {
+            parts.push("only a new baseline accepts fewer calls".to_owned());
         }
         if self.has_unjudged_settings {
             parts.push("the scenario changed too".to_owned());

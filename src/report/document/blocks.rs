@@ -4,6 +4,7 @@
 //! opening text of a report, which states its main result.
 
 use crate::problem::one_line;
+use crate::report::document::headline::{Headline, Role};
 use crate::report::render::lane_chart::LaneChart;
 use crate::report::render::script::PageScript;
 use crate::report::render::table::Table;
@@ -40,6 +41,8 @@ pub(super) enum Block {
         text: String,
         tone: Tone,
         is_wrapped: bool,
+        /// Set for a line of the answer.
+        role: Option<Role>,
     },
     List {
         items: Vec<String>,
@@ -63,6 +66,11 @@ pub(super) enum Block {
 }
 
 impl Block {
+    fn as_answer(&self) -> Option<(Role, &str)> {
+        let Block::Text { text, role, .. } = self else { return None };
+        Some(((*role)?, text))
+    }
+
     pub(super) fn as_picture(&self) -> Option<&Markup> {
         let Block::Figure(markup) = self else { return None };
         matches!(markup.placement, Placement::Picture | Placement::MainPicture).then_some(markup)
@@ -160,7 +168,7 @@ impl Document {
         let mut tone = first_tone;
         for text in texts {
             if !text.as_ref().is_empty() {
-                self.push(Block::Text { text: text.as_ref().to_owned(), tone, is_wrapped });
+                self.push(Block::Text { text: text.as_ref().to_owned(), tone, is_wrapped, role: None });
                 tone = Tone::Plain;
             }
         }
@@ -172,9 +180,34 @@ impl Document {
         self.texts(lines, Tone::Strong, false)
     }
 
-    /// Adds the answer as [`paragraphs`](Self::paragraphs).
+    /// Adds an [`answer`](Self::answer) whose first line is the result.
     pub(crate) fn wrapped_headline(&mut self, lines: impl IntoIterator<Item: AsRef<str>>) -> &mut Document {
-        self.texts(lines, Tone::Strong, true)
+        self.answer(&Headline::new(lines.into_iter().map(|line| line.as_ref().to_owned()).collect()))
+    }
+
+    /// Adds the answer as [`paragraphs`](Self::paragraphs). Its first line is emphasised.
+    pub(crate) fn answer(&mut self, headline: &Headline) -> &mut Document {
+        let mut tone = Tone::Strong;
+        for (role, text) in headline.lines().iter().filter(|(_, text)| !text.is_empty()) {
+            self.push(Block::Text { text: text.clone(), tone, is_wrapped: true, role: Some(*role) });
+            tone = Tone::Plain;
+        }
+        self
+    }
+
+    /// Adds lines to the [`answer`](Self::answer), at the places that their roles give them.
+    pub(crate) fn extend_answer(&mut self, additions: &Headline) -> &mut Document {
+        let start = self.blocks.iter().position(|block| block.as_answer().is_some()).unwrap_or(0);
+        let mut headline = Headline::default();
+        for (role, text) in self.blocks[start..].iter().map_while(Block::as_answer) {
+            headline.add(role, [text.to_owned()]);
+        }
+
+        let rest = self.blocks.split_off(start + headline.lines().len());
+        self.blocks.truncate(start);
+        self.answer(&headline.merged(additions));
+        self.blocks.extend(rest);
+        self
     }
 
     /// Adds a line that is never broken, so that a command in it can be copied.
@@ -196,19 +229,6 @@ impl Document {
     pub(crate) fn extend_opening(&mut self, texts: &[String]) -> &mut Document {
         let rest = self.blocks.split_off(self.opening_length());
         self.paragraphs(texts);
-        self.blocks.extend(rest);
-        self
-    }
-
-    /// Puts a paragraph at an index of the answer in the opening text. Lines that were put before the answer do not
-    /// count.
-    pub(crate) fn insert_into_answer(&mut self, index: usize, text: &str) -> &mut Document {
-        let opening = &self.blocks[..self.opening_length()];
-        let start = opening.iter().rposition(|block| matches!(block, Block::Text { tone: Tone::Strong, .. }));
-        let position = opening.len().min(start.unwrap_or(0) + index);
-
-        let rest = self.blocks.split_off(position);
-        self.paragraphs([text]);
         self.blocks.extend(rest);
         self
     }
@@ -245,15 +265,6 @@ impl Document {
     pub(crate) fn open_sections_with(&mut self, section: Document) -> &mut Document {
         let start = self.blocks.iter().position(Block::starts_section).unwrap_or(self.blocks.len());
         self.blocks.splice(start..start, section.blocks);
-        self
-    }
-
-    /// Puts an emphasised paragraph before everything else.
-    pub(crate) fn lead_with(&mut self, text: &str) -> &mut Document {
-        let before = self.blocks.len();
-        self.wrapped_headline([text]);
-        // Move the blocks that were just added to the front.
-        self.blocks.rotate_left(before);
         self
     }
 

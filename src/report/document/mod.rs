@@ -4,6 +4,7 @@
 mod blocks;
 mod common;
 mod front_end;
+mod headline;
 mod html;
 mod markdown;
 pub(crate) mod notes;
@@ -15,5 +16,6 @@ mod terminal;
 
 pub(crate) use blocks::{Document, TableFit, with_label};
 pub(crate) use common::{Listing, ProseReport, TableReport, WithFooter};
+pub(crate) use headline::{Headline, Role};
 pub(crate) use report::{Detail, Report};
 pub(crate) use sections::Section;

@@ -6,7 +6,7 @@ use crate::plan::Plan;
 use crate::prediction::forecast::{Forecast, TeamForecast};
 use crate::report::diagrams::task_graph;
 use crate::report::diagrams::timeline::{Heading, Timeline};
-use crate::report::document::{Detail, Document, Report};
+use crate::report::document::{Detail, Document, Headline, Report};
 use crate::report::forecast::figures::{full_table, grid_data, mark_missed_limits, panel_charts, time_and_cost};
 use crate::report::forecast::reason::headline;
 use crate::report::forecast::words::findings;
@@ -66,7 +66,7 @@ fn document(forecast: &Forecast, detail: Detail) -> Document {
 
     let screen = Screen {
         title: format!("Forecast: {}", forecast.scenario().name()),
-        answer: headline(forecast),
+        answer: Headline::new(headline(forecast)),
         points: Some(points.whole()),
         legend,
         // Elsewhere, the front end prints the warnings.

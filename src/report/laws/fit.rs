@@ -86,6 +86,13 @@ impl FitReport {
 
     /// Builds a table with one row per team size.
     fn points_table(&self, curve: &CurveView<'_>) -> Table {
+        let mut table = self.full_points_table(curve);
+        self.drop_unused_columns(&mut table, curve.study);
+        table
+    }
+
+    /// Builds that table with all columns, which are the same for every curve.
+    fn full_points_table(&self, curve: &CurveView<'_>) -> Table {
         let study = curve.study;
         let best = study.best();
         let mut table = Table::new(vec![
@@ -125,13 +132,11 @@ impl FitReport {
                 },
             ]);
         }
-
-        self.drop_unused_columns(&mut table, study);
         table
     }
 
     /// Removes the columns for repetitions and for notes from a table of points, unless they are needed. This leaves
-    /// the same columns for all curves of a report, so that their rows can share one CSV.
+    /// the same columns for all curves of a report.
     fn drop_unused_columns(&self, table: &mut Table, study: &Study) {
         let is_repeated = |study: &Study| study.sample.groups.iter().any(|group| group.runs > 1);
         // `study` may be the fit of all rows together, which is not among the curves.
@@ -388,25 +393,16 @@ impl PrintedFit<'_> {
     /// Builds one table with the points of all curves. Each row also names its curve and the law of that curve.
     fn combined_points_table(&self, curves: &[CurveView<'_>]) -> Table {
         let Some(first_curve) = curves.first() else { return Table::default() };
-        // All curves have the same columns.
-        let first_points = self.fit.points_table(first_curve);
-        let mut columns =
+        let first_points = self.fit.full_points_table(first_curve);
+        let columns =
             [&[Column::text("curve", "curve")], first_points.columns(), &[Column::text("law", "law")]].concat();
-        // Without repetitions the number of runs comes last, so that the other columns keep their places.
-        let appends_run_count = columns.iter().all(|column| column.key != "measurements");
-        if appends_run_count {
-            columns.push(Column::number("measurements", "runs"));
-        }
 
         let mut table = Table::new(columns);
         for curve in curves {
-            for row in self.fit.points_table(curve).rows() {
+            for row in self.fit.full_points_table(curve).rows() {
                 let mut cells = vec![Cell::text(curve.label)];
                 cells.extend_from_slice(row);
                 cells.push(Cell::text(curve.law().unwrap_or_default()));
-                if appends_run_count {
-                    cells.push(Cell::count(1));
-                }
                 table.push(cells);
             }
         }

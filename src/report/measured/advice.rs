@@ -23,46 +23,23 @@ use crate::experiment::measured::{
 use crate::experiment::result::{axis_name, axis_number, is_agents};
 use crate::prediction::answer::Findings;
 use crate::problem::{one_line, plural};
-use crate::report::document::Document;
+use crate::report::document::{Headline, Role};
 use crate::report::render::number;
 use crate::report::wording::team_names::short_name;
 
-/// The sentences that measurements add to a headline.
-#[derive(Default)]
-pub(crate) struct MeasuredHeadline {
-    /// How the measurements contradict the advice. This comes first, because they outrank the simulation.
-    pub(crate) before: Option<String>,
-    /// The figures of the advised team, scaled to the measurements, and the measurements that the advice leaves out.
-    pub(crate) after: Option<String>,
-}
+/// Returns the lines that measurements add to a headline: how they contradict the advice, the figures of the advised
+/// team as scaled to them, and those that the advice leaves out.
+pub(crate) fn headline(sweep: &SweepResult, findings: &Findings) -> Headline {
+    let mut headline = Headline::default();
+    let Some(wording) = Wording::new(sweep, findings) else { return headline };
+    let contests = &findings.decision.measured;
+    headline.add(Role::Contradiction, wording.describe_contradictions(contests));
 
-impl MeasuredHeadline {
-    pub(crate) fn new(sweep: &SweepResult, findings: &Findings) -> MeasuredHeadline {
-        let Some(wording) = Wording::new(sweep, findings) else { return MeasuredHeadline::default() };
-        let contests = &findings.decision.measured;
-        let caveats = [wording.describe_guessed_size(), wording.describe_setup(), wording.describe_left_out(contests)];
-        let sentences: Vec<String> =
-            describe_advised_team(&wording, findings).into_iter().chain(caveats.into_iter().flatten()).collect();
-        let after = (!sentences.is_empty()).then(|| sentences.join(" "));
-        MeasuredHeadline { before: wording.describe_contradictions(contests), after }
-    }
-
-    pub(crate) fn is_empty(&self) -> bool {
-        self.before.is_none() && self.after.is_none()
-    }
-
-    /// Adds the sentences to a document that opens with the advice.
-    pub(crate) fn add_to(self, document: &mut Document) {
-        if let Some(contradiction) = &self.before {
-            document.lead_with(contradiction);
-        }
-        document.extend_opening(self.after.as_slice());
-    }
-
-    /// Returns the whole headline: the `advice` between the sentences that go before and after it.
-    pub(crate) fn around(self, advice: Vec<String>) -> Vec<String> {
-        self.before.into_iter().chain(advice).chain(self.after).collect()
-    }
+    let caveats = [wording.describe_guessed_size(), wording.describe_setup(), wording.describe_left_out(contests)];
+    let sentences: Vec<String> =
+        describe_advised_team(&wording, findings).into_iter().chain(caveats.into_iter().flatten()).collect();
+    headline.add(Role::Warning, (!sentences.is_empty()).then(|| sentences.join(" ")));
+    headline
 }
 
 /// Describes the time and cost of the advised team, and any near tie with a smaller team. Returns `None` unless the

@@ -4,7 +4,7 @@ use crate::experiment::advice::{RealRun, RunEvidence};
 use crate::experiment::anchor::Anchor;
 use crate::prediction::what_if::range_of_real_run;
 use crate::record::MAKESPAN_KEY;
-use crate::report::document::{Detail, Document, TableFit};
+use crate::report::document::{Detail, Document, Headline, Role, TableFit};
 use crate::report::footer;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
@@ -49,12 +49,10 @@ pub(crate) struct UnpredictedReport<'a> {
 
 impl UnpredictedReport<'_> {
     /// Returns the advice, why the run cannot tell more, and what would.
-    pub(crate) fn headline(&self) -> Vec<String> {
-        let mut lines = self.answer.headline();
-        lines.truncate(1);
-        lines.extend(reason(self.run.evidence).map(str::to_owned));
-        lines.push(WHAT_WOULD_TELL.to_owned());
-        lines
+    pub(crate) fn headline(&self) -> Headline {
+        let mut headline = self.answer.lines().up_to_advice();
+        headline.add(Role::Reason, reason(self.run.evidence).map(str::to_owned));
+        headline.with(Role::Warning, [WHAT_WOULD_TELL.to_owned()])
     }
 
     /// Builds the report. A screen has a sentence in place of the range, and no word on the simulation's scaling.
@@ -65,12 +63,12 @@ impl UnpredictedReport<'_> {
         if !shows_range {
             table.retain(|column, _| column.key != "range");
             if self.is_finished() {
-                headline.insert(1, describe_repeats(self.run.evidence).to_owned());
+                headline.add(Role::Qualifier, [describe_repeats(self.run.evidence).to_owned()]);
             }
         }
 
         let mut document = Document::titled(self.answer.sweep().scenario.clone());
-        document.wrapped_headline(headline).gap();
+        document.answer(&headline).gap();
         document.captioned_table("The recorded team:", table, TableFit::Wrap);
         document.table_note(self.table_note(shows_range));
         document.end_section().paragraphs(self.simulation_hint(detail));

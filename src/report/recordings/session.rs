@@ -15,7 +15,7 @@ use crate::prediction::answer::Findings;
 use crate::prediction::what_if::{REAL_RUN_LOG_SD, Reproduction};
 use crate::problem::{Note, plural};
 use crate::report::answer::data::{Frame, SweepDocument};
-use crate::report::document::{Detail, Document, TableFit};
+use crate::report::document::{Detail, Document, Headline, Role, TableFit};
 use crate::report::footer;
 use crate::report::recordings::real_run::{CURVE_EVIDENCE, UnpredictedReport, describe_repeats, describe_scaling};
 use crate::report::recordings::session_chart::{self, RecordedTeam};
@@ -86,24 +86,21 @@ impl SessionReport<'_> {
     }
 
     /// Returns the advice, or why there is none, and the ranges of the fastest teams.
-    pub(crate) fn headline(&self) -> Vec<String> {
+    pub(crate) fn headline(&self) -> Headline {
         if let Some(report) = self.unpredicted() {
             return report.headline();
         }
 
-        // Only the first line of a sweep's headline is kept, which is the advice.
-        let mut lines = self.answer().headline();
-        lines.truncate(1);
+        let mut headline = self.answer().lines().up_to_advice();
 
         let curves = self.teams.answer.result.curves();
         // Naming the fastest team would be advice too.
         let withholds_advice = matches!(self.findings.decision.policy, Policy::Unpredicted(_));
         if curves.len() <= MAX_CURVES && !withholds_advice && self.is_timed_as_a_whole() {
             let named_row = if curves.len() == 1 { self.findings.decision.only } else { None };
-            lines.extend(curves.iter().map(|curve| self.teams.verdict(curve, named_row)));
+            headline.add(Role::Reason, curves.iter().map(|curve| self.teams.verdict(curve, named_row)));
         }
-        lines.extend(sentences(&self.doubts()));
-        lines
+        headline.with(Role::Warning, sentences(&self.doubts()))
     }
 
     /// Returns false if the tasks arrive over time, so that teams are judged by their response time.
@@ -121,10 +118,9 @@ impl SessionReport<'_> {
         let teams = &self.teams;
         let answer = self.answer();
 
-        let mut headline = answer.headline();
-        headline.truncate(1);
-        headline.push(describe_repeats(run.evidence).to_owned());
-        headline.extend(sentences(&self.doubts()));
+        let mut headline = answer.lines().up_to_advice();
+        headline.add(Role::Qualifier, [describe_repeats(run.evidence).to_owned()]);
+        headline.add(Role::Warning, sentences(&self.doubts()));
 
         let mut points = answer.points();
         points.columns.retain(|column| column.key != "range");

@@ -13,7 +13,7 @@ use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::{Findings, VerdictBasis};
 use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, Frame, WorkflowView, data};
-use crate::report::document::{Detail, Document, TableFit};
+use crate::report::document::{Detail, Document, Headline, Role, TableFit};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::runs::setting::RunSetting;
@@ -69,9 +69,9 @@ impl CompareReport {
 
         // The advice on a workflow may hold only on a condition, such as that the steps run in the recorded order.
         let answer = answer.provided(self.workflow.condition());
-        let advice = answer.headline();
-        let doubts = sentences(&self.workflow.doubts()).into_iter().filter(|doubt| !advice.contains(doubt)).collect();
-        answer.with_headline([advice, doubts].concat())
+        let mut headline = answer.lines();
+        headline.add_missing(Role::Warning, sentences(&self.workflow.doubts()));
+        answer.with_headline(headline)
     }
 
     /// Returns the advice that people read. Unlike the `answer` in JSON, it does not choose between conditions.
@@ -233,7 +233,7 @@ impl Advice for CompareReport {
 
         let mut document = Document::titled(format!("{}: a comparison", self.rows.scenario));
         let shown_answer = self.shown_answer();
-        document.wrapped_headline(self.headline()).gap();
+        document.answer(&self.headline()).gap();
 
         if detail.is_page() {
             let differences: String = ranked
@@ -301,8 +301,8 @@ impl Advice for CompareReport {
         [self.workflow.doubts(), self.findings.doubts.clone()].concat()
     }
 
-    fn headline(&self) -> Vec<String> {
-        self.shown_answer().headline()
+    fn headline(&self) -> Headline {
+        self.shown_answer().lines()
     }
 
     fn sweep(&self) -> Option<SweepAnswer<'_>> {

@@ -1,16 +1,17 @@
 //! The opening sentences of `brooks optimal`: the advised team and the reason for it, or why there is none.
 
 use crate::engine::{SECONDS_PER_HOUR, SECONDS_PER_MINUTE};
-use crate::experiment::advice::{AdviceGoal, TeamOutcome};
+use crate::experiment::advice::{AdviceGoal, TeamChoice, TeamOutcome};
 use crate::experiment::optimal::{
     CandidateTeam, FIRST, LargerTeams, MOST_TEAMS, Objective, OptimalResult, TeamStanding,
 };
 use crate::problem::plural;
+use crate::report::document::{Headline, Role};
 use crate::report::listed;
 use crate::report::render::number;
 use crate::report::selection::optimal_table::{cost, short_organisation};
 use crate::report::wording::advice::ReasonWords;
-use crate::report::wording::headline::{Headline, Role};
+use crate::report::wording::retries;
 use crate::report::wording::trade_off::amounts;
 use crate::report::wording::{advice, outcome, team_names};
 
@@ -48,21 +49,31 @@ pub(in crate::report) struct OptimalWords<'a> {
 }
 
 impl OptimalWords<'_> {
-    pub(in crate::report) fn answer(self) -> Vec<String> {
-        let mut lines = match self.advice() {
-            Some(headline) => headline.into_lines(),
-            None => [self.why_no_team()].into_iter().chain(self.closest_team()).collect(),
-        };
+    pub(in crate::report) fn answer(self) -> Headline {
+        let mut headline = self
+            .advice()
+            .unwrap_or_else(|| Headline::new([self.why_no_team()].into_iter().chain(self.closest_team()).collect()));
         if self.result.best.is_none() && self.result.closest_team().is_none() && self.asked_by != AskedBy::Sweep {
-            lines.push("To see why the runs fail, use brooks sweep with the same job.".to_owned());
+            headline.add(Role::Warning, ["To see why the runs fail, use brooks sweep with the same job.".to_owned()]);
         }
-        lines.extend(self.other_sizes());
-        lines
+        headline.with(Role::Warning, self.other_sizes())
     }
 
-    /// Returns the index in `answer` at which a premise belongs.
-    pub(in crate::report) fn premise_position(self) -> usize {
-        self.advice().map_or(1, |headline| headline.premise_position())
+    /// Returns the sizes that the user has listed or that a sentence names, which a table must show.
+    pub(super) fn named_sizes(self) -> Vec<u32> {
+        let AskedBy::Optimal { team_of_sweep, lists_sizes } = self.asked_by else { return Vec::new() };
+        let mut named = Vec::from_iter(team_of_sweep.map(|index| self.result.teams[index].agents));
+
+        // A long range names only its ends.
+        let tried = sizes(self.result);
+        let is_range = tried.len() > MOST_LISTED_SIZES && is_consecutive(&tried);
+        if lists_sizes && !is_range {
+            named.extend(self.result.teams.iter().map(|team| team.agents));
+        } else if lists_sizes {
+            named.extend(self.result.teams.iter().map(|team| team.agents).max());
+        }
+        named.dedup();
+        named
     }
 
     /// Returns what there is to say about sizes that were not tried, or that a sweep advises.
@@ -209,6 +220,11 @@ impl OptimalWords<'_> {
         let question = &result.question;
         let choice = result.rule_choice();
         let reason = match (choice, question.deadline) {
+            (Some(TeamChoice { losing_calls: Some(index), .. }), _) => {
+                let team = &result.teams[index];
+                let figures = result.outcome(team).map_or_default(|outcome| self.figures(&outcome));
+                retries::ruled_out(&team_names::in_short(team.agents, &self.organisation(team)), &figures)
+            }
             (_, None) if result.teams.len() == 1 => "No other team was tried.".to_owned(),
             (None, _) => {
                 // The objective is cost or quality alone, so the usual rule of advice does not apply.

@@ -12,7 +12,7 @@ use crate::experiment::doubts::sentences;
 use crate::experiment::optimal::{CandidateTeam, LargerTeams, Objective, OpenSelection, OptimalResult};
 use crate::problem::{Note, plural};
 use crate::report::answer::{Advice, Audience, Frame, WorkflowView};
-use crate::report::document::{Detail, Document, Report, TableFit, TableReport};
+use crate::report::document::{Detail, Document, Headline, Report, Role, TableFit, TableReport};
 use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column};
@@ -91,11 +91,13 @@ impl OptimalReport {
         Some(TradeOffWords::of_agents(trade_off, &kind, self.words().quotes_spending))
     }
 
-    /// Returns the result that data, charts and details show, with the advised team in it.
+    /// Returns the result that data, charts and details show, with the advised team in it. None is advised if more agents
+    /// keep helping.
     fn every_team(&self) -> (&OptimalResult, Option<&CandidateTeam>) {
+        let advised = if self.is_open() { None } else { self.team() };
         match self.search.as_ref().and_then(|search| search.every_team.as_ref()) {
-            Some(all) => (all, self.team().and_then(|team| all.team(all.index_of(team)?))),
-            None => (&self.result, self.team()),
+            Some(all) => (all, advised.and_then(|team| all.team(all.index_of(team)?))),
+            None => (&self.result, advised),
         }
     }
 
@@ -106,25 +108,26 @@ impl OptimalReport {
 
     /// Returns the advice, followed by the doubts that it does not mention. The advice comes from the first of these
     /// that applies: the workflow's report, the advice policy, the selected concurrency, the selected team.
-    fn verdict(&self, is_long: bool) -> Vec<String> {
+    fn verdict(&self, is_long: bool) -> Headline {
         if let Some(workflow) = self.workflow.shown() {
             return workflow.headline();
         }
 
-        let advice = if let Some(line) = advice::of_policy(&self.policy, self.terms) {
-            vec![line]
+        let details = || if is_long { self.details() } else { Vec::new() };
+        let mut headline = if let Some(line) = advice::of_policy(&self.policy, self.terms) {
+            Headline::new(vec![line])
         } else if self.terms.is_workflow {
-            self.concurrency_advice()
+            Headline::new(self.concurrency_advice())
         } else if let Some(trade_off) = self.trade_off() {
-            [trade_off.lines(), if is_long { self.details() } else { Vec::new() }].concat()
-        } else if is_long {
-            [self.words().answer(), self.details()].concat()
+            Headline::new(trade_off.lines()).with(Role::Background, details())
         } else {
-            self.words().answer()
+            self.words().answer().with(Role::Background, details())
         };
 
-        let doubts = sentences(&self.doubts()).into_iter().filter(|doubt| !advice.contains(doubt)).collect();
-        [advice, doubts].concat()
+        headline.add_missing(Role::Warning, sentences(&self.doubts()));
+        headline.add(Role::Warning, self.setting.request_pace.map(job::pace_line));
+        self.add_retries(&mut headline);
+        headline
     }
 
     /// Returns the advice on the concurrency of a workflow, and a hint if a higher one is worth trying.
@@ -145,8 +148,7 @@ impl OptimalReport {
     fn panel_chart(&self) -> PanelChart {
         let (all, advised) = self.every_team();
         let trade_off = self.trade_off();
-        let ringed = if trade_off.is_some() { None } else { advised };
-        let panel = FrontPanel::new(all, ringed, self.terms, self.shows_tokens());
+        let panel = FrontPanel::new(all, advised, self.terms, self.shows_tokens());
         let picture =
             FrontPicture { panel, reason: self.reason_for_chart(), has_fixed_times: self.setting.has_fixed_times };
         let chart = picture.draw(&self.scenario, &self.setting.description, Some(self.seed));
@@ -198,8 +200,11 @@ impl OptimalReport {
 
         // The details on a workflow have no table of their own.
         let shows_all = self.terms.is_workflow && is_detailed;
-        let shown: Vec<usize> =
-            if shows_all { (0..self.result.teams.len()).collect() } else { self.result.notable_teams(self.advised) };
+        let shown: Vec<usize> = if shows_all {
+            (0..self.result.teams.len()).collect()
+        } else {
+            self.result.notable_teams_and_sizes(self.advised, &self.words().named_sizes())
+        };
         let table = optimal_table::summary_with(&self.result, &shown, self.advised, self.terms, self.shows_tokens());
 
         // Without advice, the answer has already named the sizes.
@@ -244,8 +249,7 @@ impl OptimalReport {
         }
 
         let (all, advised) = self.every_team();
-        let starred = if self.open().is_some() { None } else { advised };
-        let (mut table, hidden_teams) = optimal_table::short_with(all, starred);
+        let (mut table, hidden_teams) = optimal_table::short_with(all, advised);
         table.retain(|column, _| column.key != "tokens.mean" || self.shows_tokens());
         // The advice and the response time rank right after the two columns that name the team.
         let mut important = optimal_table::IMPORTANT.to_vec();
@@ -259,15 +263,19 @@ impl OptimalReport {
         document.gap().paragraphs(self.details()).paragraphs(optimal::method(all));
     }
 
-    /// Warns if the calls of the advised team use up their retries.
-    fn retries_warning(&self) -> Option<String> {
-        if self.terms.is_workflow {
-            return None;
+    /// Warns if the calls of the advised team use up their retries, and offers a client that waits. If lost calls have
+    /// ruled out another team, the offer follows the reason that says so.
+    fn add_retries(&self, headline: &mut Headline) {
+        let Some(team) = self.team().filter(|_| !self.terms.is_workflow) else { return };
+        let offer = self.setting.waiting_client.as_deref().map(retries::offer_to_wait);
+
+        if self.result.rule_choice().is_some_and(|choice| choice.losing_calls.is_some()) {
+            headline.add(Role::Reason, offer);
+        } else if let Some(calls) = team.runs.row().and_then(PointResult::abandoned_calls) {
+            let mut sentences = vec![retries::warning(&plural(team.agents, "agent"), calls)];
+            sentences.extend(offer);
+            headline.add(Role::Warning, [sentences.join(" ")]);
         }
-        let team = self.team()?;
-        let mut sentences = vec![retries::warning(&plural(team.agents, "agent"), team.runs.row()?.abandoned_calls()?)];
-        sentences.extend(self.setting.waiting_client.as_deref().map(retries::offer_to_wait));
-        Some(sentences.join(" "))
     }
 
     /// Warns if the times of the advised team have not settled.
@@ -285,10 +293,7 @@ impl Advice for OptimalReport {
 
         let subject = self.terms.candidate();
         let mut document = Document::titled(format!("{}: the best {subject}", self.scenario));
-        let mut opening = self.headline();
-        opening.extend(self.setting.request_pace.map(job::pace_line));
-        opening.extend(self.retries_warning());
-        document.wrapped_headline(opening).gap();
+        document.answer(&self.headline()).gap();
         if detail.is_page() {
             let front = self.panel_chart();
             document
@@ -306,7 +311,7 @@ impl Advice for OptimalReport {
         self.add_teams(&mut document, is_detailed);
 
         let diagnosis = self.diagnosis.as_ref();
-        // The team that programs get for an open curve is not on the screen.
+        // No output names the best team of the grid if the curve is open.
         if let Some(team) = self.team()
             && self.open().is_none()
         {
@@ -330,16 +335,12 @@ impl Advice for OptimalReport {
         let subject = self.scenario.clone();
         let (all, advised) = self.every_team();
         let mut json = optimal_table::json_with(all, advised);
-        let is_open = self.is_open();
-        json["open"] = is_open.into();
+        json["open"] = self.is_open().into();
         json["findings"] = findings::of_team_json(self.diagnosis.as_ref());
         json["headline"] = frame.headline.clone().into();
-        json["chosen"] = optimal_table::chosen_json(all, advised, self.result.is_settled(), is_open);
+        json["chosen"] = optimal_table::chosen_json(all, advised, self.result.is_settled());
 
-        let mut verdict = self.verdict(true);
-        if let Some(premise) = &frame.premise {
-            verdict.insert(self.premise_position().min(verdict.len()), premise.clone());
-        }
+        let verdict = self.verdict(true).merged(&frame.additions).into_lines();
         let report = TableReport { subject, verdict, json, ..TableReport::default() };
         with_header(Some(self.seed), &self.command, report.json())
     }
@@ -347,7 +348,7 @@ impl Advice for OptimalReport {
     fn csv(&self) -> String {
         let (all, advised) = self.every_team();
         let mut table = optimal_table::full_with(all, advised);
-        let marked = if self.is_open() { None } else { optimal_table::rank_of(all, advised) };
+        let marked = optimal_table::rank_of(all, advised);
         let flags = (0..table.rows().len()).map(|row| Cell::text((marked == Some(row)).to_string()));
         table.push_column(Column::text("advised", "advised"), flags);
         table.to_csv()
@@ -357,13 +358,8 @@ impl Advice for OptimalReport {
         [self.workflow.doubts(), self.doubts.clone()].concat()
     }
 
-    fn headline(&self) -> Vec<String> {
+    fn headline(&self) -> Headline {
         self.verdict(false)
-    }
-
-    fn premise_position(&self) -> usize {
-        // A trade-off has no reason, and its premise follows its figures.
-        if self.terms.is_workflow || self.open().is_some() { 1 } else { self.words().premise_position() }
     }
 
     fn stream_warning(&self) -> Option<Note> {

@@ -56,8 +56,11 @@ fn measured(team: &CandidateTeam, objective: Objective, has_prices: bool) -> Str
     if half_width.is_finite() { format!("{} [{}, {}]", show(estimate), show(low), show(high)) } else { show(estimate) }
 }
 
-fn standing(team: &CandidateTeam) -> &'static str {
+/// Names how a team compares with the best one in the objective. The advice also weighs the cost, so the advised team can
+/// be behind in that figure without being a worse choice.
+fn standing(team: &CandidateTeam, is_advised: bool) -> &'static str {
     match team.standing {
+        TeamStanding::Worse if is_advised => "advised",
         TeamStanding::Best => "best",
         TeamStanding::Alike => "alike",
         TeamStanding::Worse => "worse",
@@ -68,13 +71,17 @@ fn standing(team: &CandidateTeam) -> &'static str {
     }
 }
 
+fn is_same_team(team: &CandidateTeam, other: Option<&CandidateTeam>) -> bool {
+    other.is_some_and(|other| std::ptr::eq(team, other))
+}
+
 /// Builds the `short` table, given the advised team.
 pub(super) fn short_with(answer: &OptimalResult, advised: Option<&CandidateTeam>) -> (Table, usize) {
     let mut shown = ranked_teams(answer);
     shown.retain(|team| {
         team.on_front
             || matches!(team.standing, TeamStanding::Best | TeamStanding::Alike)
-            || advised.is_some_and(|advised| std::ptr::eq(advised, *team))
+            || is_same_team(team, advised)
     });
     (table(answer, &shown, advised), answer.teams.len() - shown.len())
 }
@@ -177,13 +184,14 @@ fn remark(answer: &OptimalResult, team: &CandidateTeam) -> String {
 }
 
 /// Files keep the standing's name. People see whether the team is known to miss a limit.
-fn standing_cell(answer: &OptimalResult, team: &CandidateTeam) -> Cell {
+fn standing_cell(answer: &OptimalResult, team: &CandidateTeam, is_advised: bool) -> Cell {
+    let name = standing(team, is_advised);
     let shown = match answer.shortfall(team) {
         Some(Shortfall::CloseToBudget | Shortfall::CloseToDeadline) => "undecided",
         Some(Shortfall::OverBudget) => "over budget",
-        _ => standing(team),
+        _ => name,
     };
-    Cell { shown: shown.to_owned(), ..Cell::text(standing(team)) }
+    Cell { shown: shown.to_owned(), ..Cell::text(name) }
 }
 
 /// Builds the `full` table, given the advised team.
@@ -248,14 +256,14 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam], advised: Option<&Cand
 
     let mut table = Table::new(columns);
     for team in teams {
-        let mut cells = standard_cells(answer, team);
+        let mut cells = standard_cells(answer, team, is_same_team(team, advised));
         if latency.is_some() {
             cells.push(mean_cell(answer, team, Objective::Time));
         }
         cells.push(Cell::shown(answer.outcome(team).and_then(|outcome| outcome.response_p95), number::seconds));
         let request_mean = team.runs.row().and_then(|row| row.request_metric(RequestMetric::Mean));
         cells.push(Cell::shown(request_mean.map(|mean| mean.value), number::seconds));
-        let remark = remarks.iter().find(|(other, _)| other.is_some_and(|other| std::ptr::eq(other, *team)));
+        let remark = remarks.iter().find(|(other, _)| is_same_team(team, *other));
         cells.push(Cell::text(remark.map_or("", |(_, remark)| remark)));
         table.push(cells);
     }
@@ -275,7 +283,7 @@ fn table(answer: &OptimalResult, teams: &[&CandidateTeam], advised: Option<&Cand
 }
 
 /// Returns the cells of the columns that every table has, from the team size to the completed runs.
-fn standard_cells(answer: &OptimalResult, team: &CandidateTeam) -> Vec<Cell> {
+fn standard_cells(answer: &OptimalResult, team: &CandidateTeam, is_advised: bool) -> Vec<Cell> {
     let tint = match team.standing {
         TeamStanding::Best => Tint::Good,
         TeamStanding::Incomplete | TeamStanding::Late | TeamStanding::Dear => Tint::Bad,
@@ -291,7 +299,7 @@ fn standard_cells(answer: &OptimalResult, team: &CandidateTeam) -> Vec<Cell> {
         mean_cell(answer, team, Objective::Quality),
         Cell::optional(team.worse_by, |by| Cell::number(by.estimate, format_difference(by, answer))),
         Cell::optional(team.on_time, share_cell),
-        standing_cell(answer, team).tinted(tint),
+        standing_cell(answer, team, is_advised).tinted(tint),
         Cell::text(if team.on_front { "yes" } else { "no" }),
         Cell::count(row.map_or(0, |row| row.runs) as u64),
         Cell::count(row.map_or(0, |row| row.completed) as u64),
@@ -333,18 +341,19 @@ pub(super) fn json_with(answer: &OptimalResult, advised: Option<&CandidateTeam>)
         .teams
         .iter()
         .filter(|team| team.standing == TeamStanding::Alike)
-        .map(|team| team_json(team, answer))
+        .map(|team| team_json(team, answer, advised))
         .collect();
 
     let limit = |seconds: f64| json!({ "seconds": seconds, "on_time": question.on_time });
     let deadline = if answer.response_limit().is_none() { question.deadline } else { None };
     let ranked = ranked_teams(answer);
-    let front: Vec<Value> = ranked.iter().filter(|team| team.on_front).map(|team| team_json(team, answer)).collect();
-    let teams: Vec<Value> = ranked.iter().map(|team| team_json(team, answer)).collect();
+    let front: Vec<Value> =
+        ranked.iter().filter(|team| team.on_front).map(|team| team_json(team, answer, advised)).collect();
+    let teams: Vec<Value> = ranked.iter().map(|team| team_json(team, answer, advised)).collect();
     json!({
         "objective": question.objective.name(),
         "cost_unit": if answer.has_prices { "$" } else { "tokens" },
-        "best": answer.best.and_then(|best| answer.team(best)).map(|team| team_json(team, answer)),
+        "best": answer.best.and_then(|best| answer.team(best)).map(|team| team_json(team, answer, advised)),
         "advised": advised.map(|team| advised_json(team, answer)),
         "indistinguishable": alike,
     "selection": selection_json(answer),
@@ -364,16 +373,11 @@ pub(super) fn json_with(answer: &OptimalResult, advised: Option<&CandidateTeam>)
 
 /// Returns the place of a team in the key `teams` and in the CSV.
 pub(super) fn rank_of(answer: &OptimalResult, team: Option<&CandidateTeam>) -> Option<usize> {
-    ranked_teams(answer).iter().position(|other| team.is_some_and(|team| std::ptr::eq(team, *other)))
+    ranked_teams(answer).iter().position(|other| is_same_team(other, team))
 }
 
 /// Returns the key `chosen`, in the form that a sweep gives it.
-pub(super) fn chosen_json(
-    answer: &OptimalResult,
-    advised: Option<&CandidateTeam>,
-    is_settled: bool,
-    is_open: bool,
-) -> Value {
+pub(super) fn chosen_json(answer: &OptimalResult, advised: Option<&CandidateTeam>, is_settled: bool) -> Value {
     let Some(team) = advised else { return json!([]) };
     let time = answer.outcome(team).map(|outcome| outcome.time);
     let decision =
@@ -383,7 +387,7 @@ pub(super) fn chosen_json(
         "row": rank_of(answer, advised), "agents": team.agents, "architecture": team.architecture,
         "axes": { "agents": team.agents.to_string(), "architecture": team.architecture },
         "time_s": time.map(|time| json!({ "mean": time.mean, "p10": time.p10, "p90": time.p90 })),
-        "tied_rows": ties.collect::<Vec<_>>(), "settled": is_settled, "demand": null, "open": is_open,
+        "tied_rows": ties.collect::<Vec<_>>(), "settled": is_settled, "demand": null, "open": false,
     }])
 }
 
@@ -420,14 +424,15 @@ fn step_json(step: &SizeStep) -> Value {
 /// Describes the advised team. A twin is never compared with other teams, so it is ranked as the team that it equals.
 fn advised_json(team: &CandidateTeam, answer: &OptimalResult) -> Value {
     let original = answer.original(team);
-    let mut json = team_json(team, answer);
-    json["standing"] = standing(original).into();
+    let mut json = team_json(team, answer, Some(team));
+    let is_advised = true;
+    json["standing"] = standing(original, is_advised).into();
     json["worse_by"] = original.worse_by.map(json_interval).into();
     json["on_front"] = original.on_front.into();
     json
 }
 
-fn team_json(team: &CandidateTeam, answer: &OptimalResult) -> Value {
+fn team_json(team: &CandidateTeam, answer: &OptimalResult, advised: Option<&CandidateTeam>) -> Value {
     let row = team.runs.row();
     let metric = |name: &str| metric_json(row?, name);
     let figure = |objective| team.runs.figure(objective).map(|summary| json_interval(summary.interval()));
@@ -442,7 +447,7 @@ fn team_json(team: &CandidateTeam, answer: &OptimalResult) -> Value {
         "agents": team.agents,
         "architecture": team.architecture,
         "profiles": team.mix,
-        "standing": standing(team),
+        "standing": standing(team, is_same_team(team, advised)),
         "same_as": twin,
         "makespan_s": metric("makespan_s"),
         "cost": figure(Objective::Cost),

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use crate::experiment::requests::{RequestMetric, ResponseSearch, SizeOutcome, TriedSize};
 use crate::problem::{Note, one_line, plural};
 use crate::report::answer::{Advice, Frame};
-use crate::report::document::{Detail, Document, ProseReport, Report, TableReport};
+use crate::report::document::{Detail, Document, Headline, ProseReport, Report, Role, TableReport};
 use crate::report::render::number;
 use crate::report::render::table::{Cell, Column, Table};
 use crate::report::sweeps::request_sentences;
@@ -194,7 +194,7 @@ impl ResponseSearchReport {
         TableReport {
             title: format!("{}: response time", self.scenario),
             subject: self.scenario.clone(),
-            verdict: self.headline(),
+            verdict: self.headline().into_lines(),
             table: Some(self.shown_table(detail)),
             full,
             json,
@@ -228,9 +228,9 @@ impl Advice for ResponseSearchReport {
         self.full_table().to_csv()
     }
 
-    fn headline(&self) -> Vec<String> {
+    fn headline(&self) -> Headline {
         let doubts = self.doubts.iter().map(|doubt| doubt.text().to_owned());
-        std::iter::once(self.verdict()).chain(self.remarks()).chain(doubts).collect()
+        Headline::new(vec![self.verdict()]).with(Role::Reason, self.remarks()).with(Role::Warning, doubts)
     }
 
     fn doubts(&self) -> Vec<Note> {

@@ -8,6 +8,7 @@
 
 use serde_json::{Map, Value, json};
 
+use crate::experiment::summary::verdict::{FitStatistics, GuntherFit};
 use crate::experiment::sweep::law_fits::CurveVerdict;
 use crate::problem::plural;
 use crate::report::render::number;
@@ -143,7 +144,10 @@ fn describe_fitted_law(verdict: &CurveVerdict, fit: &Fit) -> String {
             "saturation" => "Amdahl's shape up to a plateau",
             other => other,
         };
-        format!("has {roughly}{name} (fitted {})", parameters(fit, false))
+        // Gunther's parameters come from a fit of their own.
+        let fitted =
+            if fit.law.name == "usl" { String::new() } else { format!(" (fitted {})", parameters(fit, false)) };
+        format!("has {roughly}{name}{fitted}")
     };
 
     let mut clauses = vec![format!("the curve {shape}")];
@@ -165,9 +169,16 @@ fn describe_fitted_law(verdict: &CurveVerdict, fit: &Fit) -> String {
     clauses.join(", ")
 }
 
-/// Returns [`to_json`] with a fuller verdict, whose key `shape` names the trend of the curve.
-pub(in crate::report) fn verdict_json(verdict: &CurveVerdict, terms: Terms) -> Value {
+/// Returns [`to_json`] with a fuller verdict, whose key `shape` names the trend of the curve. `gunther` is the fit that
+/// all other outputs show, which has a kappa only if the curve gives evidence of one.
+pub(in crate::report) fn verdict_json(verdict: &CurveVerdict, gunther: Option<&GuntherFit>, terms: Terms) -> Value {
     let mut document = to_json(&verdict.fits);
+    if let Some(fit) = gunther
+        && let Some(entry) = document["laws"].get_mut("usl")
+    {
+        *entry = gunther_json(fit);
+    }
+
     let judgement = &verdict.judgement;
     let (shape, agents) = match judgement.trend.map(trend_key) {
         Some((shape, agents)) => (Some(shape), agents),
@@ -186,9 +197,28 @@ pub(in crate::report) fn verdict_json(verdict: &CurveVerdict, terms: Terms) -> V
     if judgement.counts_workers
         && let Some(fit) = &judgement.fit
     {
-        document["verdict"]["fit_to_workers"] = law_json(fit);
+        document["verdict"]["fit_to_workers"] = document["laws"][fit.law.name].clone();
     }
     document
+}
+
+/// Describes Gunther's fit with the keys of [`law_json`].
+fn gunther_json(fit: &GuntherFit) -> Value {
+    let FitStatistics { standard_errors, is_at_bound, lambda_interval, rss, df, aicc } = fit.statistics;
+    let [sigma, kappa] = [fit.sigma.value, fit.kappa.value];
+    let estimates = [
+        ("lambda", fit.law.lambda, lambda_interval),
+        ("sigma", sigma.estimate, Some((sigma.low, sigma.high))),
+        ("kappa", kappa.estimate, Some((kappa.low, kappa.high))),
+    ];
+
+    let mut parameters = Map::new();
+    for (index, (name, estimate, ci95)) in estimates.into_iter().enumerate() {
+        let entry =
+            json!({ "estimate": estimate, "se": standard_errors[index], "ci95": ci95, "at_bound": is_at_bound[index] });
+        parameters.insert(name.to_owned(), entry);
+    }
+    json!({ "parameters": parameters, "rss": rss, "df": df, "aicc": aicc })
 }
 
 /// Returns the name of a trend for programs, and the team size of its peak or of the start of its plateau.

@@ -356,7 +356,7 @@ mod tests {
 
     fn to_json(sweep: &SweepResult, command: &str) -> Value {
         let answer = &SweepAnswer::without_diagnosis(sweep);
-        let frame = &data::Frame::of_rows(answer);
+        let frame = &data::Frame { headline: answer.headline(), ..data::Frame::default() };
         data::SweepDocument { answer, frame, columns: &series(sweep), is_unreliable: None, command }.of_teams()
     }
 

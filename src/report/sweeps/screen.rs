@@ -1,6 +1,6 @@
 //! The one layout of a sweep, for scenarios, streams, workflows and recordings.
 
-use crate::report::document::{Detail, Document, TableFit};
+use crate::report::document::{Detail, Document, Headline, TableFit};
 use crate::report::render::table::Table;
 use crate::report::sweeps::point_grid::PointGrid;
 use crate::report::sweeps::verdict_table::{self, VerdictTable};
@@ -12,7 +12,7 @@ const PICTURE_HEADING: &str = "Figure of the whole sweep";
 #[derive(Default)]
 pub(crate) struct Screen {
     pub(crate) title: String,
-    pub(crate) answer: Vec<String>,
+    pub(crate) answer: Headline,
     /// The main picture, as a part of a page.
     pub(crate) picture: String,
     /// A description of the work, and the figures that are the same at all points.
@@ -39,7 +39,7 @@ impl Screen {
     /// Returns the document without a footer, so that details can follow.
     pub(crate) fn document(self, detail: Detail) -> Document {
         let mut document = Document::titled(self.title);
-        document.wrapped_headline(&self.answer).main_figure(PICTURE_HEADING, &self.picture).gap().paragraphs(&self.job);
+        document.answer(&self.answer).main_figure(PICTURE_HEADING, &self.picture).gap().paragraphs(&self.job);
         if !self.simulated.is_empty() {
             document.paragraphs(&self.simulated).gap();
         }

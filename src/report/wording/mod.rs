@@ -11,7 +11,6 @@ pub(in crate::report) mod early_stop;
 pub(crate) mod ending;
 pub(crate) mod explanations;
 pub(crate) mod findings;
-pub(in crate::report) mod headline;
 pub mod incidents;
 pub(crate) mod job;
 pub(crate) mod ledger;

@@ -12,6 +12,11 @@ pub(crate) fn warning(team: &str, calls: f64) -> String {
     )
 }
 
+/// Explains that a `team` with these `figures` is not advised, because it loses calls.
+pub(crate) fn ruled_out(team: &str, figures: &str) -> String {
+    format!("With {team} ({figures}), the rate limit makes calls use up their retries.")
+}
+
 /// Formats a mean count with its `noun`. Only a mean that would round to 0 keeps its decimals.
 pub(crate) fn counted(mean: f64, noun: &str) -> String {
     plural(if mean.round() >= 1.0 { number::count(mean.round() as u64) } else { number::mean_count(mean) }, noun)

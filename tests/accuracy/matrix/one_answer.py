@@ -54,7 +54,7 @@ def one_answer(t: Trial) -> None:
     # Under several conditions, each has its own chosen team.
     named = advised_sizes(" ".join(whole["headline"]))
     if len(whole["chosen"]) > 1:
-        named |= {size_of(team) for team in whole["chosen"] if not team.get("open")}
+        named |= {size_of(team) for team in whole["chosen"]}
     for name, text in texts.items():
         others = advised_sizes(text) - named
         t.check("agrees", "every 'Use N' is the headline's", not others, name, f"{others}, not {named}")

@@ -15,16 +15,30 @@ class Team(NamedTuple):
     time: float
     slow_time: float  # what a deadline limits
     cost: float
+    loses_calls: bool = False  # at the rate limit, in one run of ten or more
 
 
 def team_of(row: dict[str, Any]) -> Team:
     if row["completed"] < 0.99 * row["runs"]:
         return Team(row["agents"], row["architecture"], math.inf, math.inf, math.inf)
     cost = row["cost.mean"] or row["input_tokens.mean"] + row["output_tokens.mean"]
-    return Team(row["agents"], row["architecture"], row["makespan_s.mean"], row["makespan_s.p90"], cost)
+    loses_calls = (row.get("retries_exhausted.mean") or 0) >= 0.1
+    return Team(row["agents"], row["architecture"], row["makespan_s.mean"], row["makespan_s.p90"], cost, loses_calls)
+
+
+def rivals(teams: Iterable[Team]) -> list[Team]:
+    """Leaves out the teams that lose calls, if one of them would win and another team finishes."""
+    every = list(teams)
+    winner = cheapest_fast_team(every)
+    safe = [t for t in every if not t.loses_calls and t.time < math.inf]
+    return safe if winner and winner.loses_calls and safe else every
 
 
 def choose(teams: Iterable[Team]) -> Team | None:
+    return cheapest_fast_team(rivals(teams))
+
+
+def cheapest_fast_team(teams: Iterable[Team]) -> Team | None:
     left = [t for t in teams if t.time < math.inf]
     if not left:
         return None

@@ -480,6 +480,19 @@ fn slow_a_slower_provider_passes_the_check_with_a_note_in_the_headline() {
 }
 
 #[test]
+fn fewer_calls_in_a_request_pass_only_with_a_new_baseline() {
+    let mock = App { requests: 10, seed: 0, ..BASE };
+    for old in [App { added_role: Some("fact_check"), ..mock }, App { added_role: Some("editor"), ..mock }] {
+        let folder = recorded(old);
+        let text = flat(&check(&folder, mock, "--allow-better").exits(1).stdout);
+        assert!(text.contains("may mean that work was lost") && !text.contains("this is better"), "{text}");
+
+        run(&folder, "baseline record app.jsonl -n 1,3").done();
+        run(&folder, "check").done();
+    }
+}
+
+#[test]
 #[ignore = "left to CI: compares long recordings"]
 fn slow_swapping_the_recordings_reverses_the_verdict_of_diff() {
     let folder = TempDir::new().unwrap();

@@ -23,14 +23,20 @@ fn both_commands_give_the_same_trade_off_and_star_no_team() {
 }
 
 #[test]
-fn programs_still_get_a_team_of_the_grid() {
+fn programs_get_no_team_either() {
     let job = EqualTasks::new(300).latency("20s").job().unwrap();
-    let chosen = &job.sweep().unwrap().chosen()[0];
-    assert_eq!((chosen.agents, chosen.row, chosen.is_open), (64, Some(6), true));
+    let answer = job.sweep().unwrap();
+    assert_eq!((answer.chosen().len(), answer.advised_size()), (0, None));
 
-    // 60 agents need the same five rounds as 64.
+    let sweep = json(&format!("sweep {BATCH}"));
+    assert_eq!((&sweep["advice"][0]["agents"], &sweep["advice"][0]["open"]), (&Value::Null, &true.into()));
     let selection = json(&format!("optimal {BATCH}"));
-    assert_eq!((&selection["advised"]["agents"], &selection["open"]), (&60.into(), &true.into()));
+    assert_eq!((&selection["advised"], &selection["open"]), (&Value::Null, &true.into()));
+    for teams in
+        [&sweep["chosen"], &sweep["answer"]["advised"], &sweep["summary"]["fixed"]["best"], &selection["chosen"]]
+    {
+        assert_eq!(teams.as_array().unwrap().len(), 0, "{teams}");
+    }
 }
 
 #[test]
@@ -51,7 +57,7 @@ fn stated_sizes_and_a_lead_beside_64_workers_are_not_open() {
         [&format!("{BATCH} -n 4,16,64,128"), "--tasks 64 --latency 20s -a lead_dynamic --set latency.idle=0.1s"]
     {
         let answer = json(&format!("sweep {flags} -r 2"));
-        assert_eq!(answer["answer"]["chosen"][0]["open"], false, "{flags}");
+        assert_eq!(answer["advice"][0]["open"], false, "{flags}");
     }
 }
 
@@ -59,9 +65,11 @@ fn stated_sizes_and_a_lead_beside_64_workers_are_not_open() {
 fn each_condition_is_open_or_has_its_size() {
     // 90 serial tasks leave 210, and the fastest team needs 91 rounds. 21 agents are the fewest that need at most 100.
     let line = format!("sweep {BATCH} --serial 0,30% -r 2");
-    let chosen = json(&line)["answer"]["chosen"].take();
-    let teams: Vec<_> = chosen.as_array().unwrap().iter().map(|team| (&team["agents"], &team["open"])).collect();
-    assert_eq!(teams, [(&64.into(), &true.into()), (&21.into(), &false.into())]);
+    let answer = json(&line);
+    assert_eq!(answer["chosen"].as_array().unwrap().len(), 1);
+    let teams: Vec<_> =
+        answer["advice"].as_array().unwrap().iter().map(|team| (&team["agents"], &team["open"])).collect();
+    assert_eq!(teams, [(&Value::Null, &true.into()), (&21.into(), &false.into())]);
 
     let screen = done(&line);
     assert!(screen.starts_with("Use 21 agents with") && screen.contains("+ more agents keep helping"), "{screen}");
@@ -141,8 +149,8 @@ fn setting_of_the_model_sets_its_prices() {
 #[test]
 fn budget_that_all_teams_meet_leaves_the_job_open() {
     let answer = json("sweep --tasks 70 --latency 45s --budget 1Mtokens -r 2 --set diagnosis.runs=0");
-    let chosen = &answer["answer"]["chosen"][0];
-    assert_eq!((&chosen["agents"], &chosen["open"]), (&64.into(), &true.into()));
+    let advice = &answer["advice"][0];
+    assert_eq!((&advice["agents"], &advice["open"]), (&Value::Null, &true.into()));
 
     let headline = answer["answer"]["headline"].to_string();
     assert!(

@@ -275,7 +275,7 @@ fn reports_of_older_sweeps_keep_their_answers() {
         ("0.7.0", "stacked", &["measured.csv", "10 %"][..]),
         ("0.9.0", "pool-sweep", &["Use 12 workers", "3 workers can serve at most 45 requests a minute"]),
         ("0.12.0", "flags-sweep", &["Use 8 agents: 3m 00s"]),
-        ("0.12.0", "rate-limit-sweep", &["Use 16 agents: 3m 40s"]),
+        ("0.12.0", "rate-limit-sweep", &["Use 8 agents: 5m 20s", "With 16 agents (3m 40s)"]),
         ("0.15.0", "searched", &["Use 14 agents: 4m 54s"]),
     ] {
         let folder = fixtures(release);

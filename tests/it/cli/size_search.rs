@@ -218,3 +218,24 @@ fn each_condition_has_the_searched_sizes_of_its_own_sweep() {
         assert_eq!(alone["searched"].as_array().map_or(0, Vec::len), expected.len(), "{serial}");
     }
 }
+
+#[test]
+fn advised_team_never_stands_as_worse() {
+    // 18 agents need nine rounds, and 54 agents seven, but a deadline asks for the smallest team that is on time.
+    let line = "optimal --tasks 60 --serial 10% --latency 30s -n 2,18,54 --deadline 5m --set diagnosis.runs=0";
+    let selection = brooks(&format!("{line} --format json")).run().json();
+    let row = selection["chosen"][0]["row"].as_u64().unwrap() as usize;
+
+    for team in [&selection["advised"], &selection["teams"][row]] {
+        assert_eq!((&team["agents"], &team["standing"]), (&18.into(), &"advised".into()));
+    }
+    assert!(!done(&format!("{line} --format csv")).contains(",worse,"));
+}
+
+#[test]
+fn table_of_optimal_has_every_listed_size() {
+    let screen = done("optimal --tasks 60 --serial 10% --latency 30s -n 2,3,5,7,11,20,40 --set diagnosis.runs=0");
+    let sizes: Vec<u32> =
+        screen.lines().filter_map(|line| line.strip_prefix("  ")?.split_whitespace().next()?.parse().ok()).collect();
+    assert_eq!(sizes, [2, 3, 5, 7, 11, 20, 40], "{screen}");
+}

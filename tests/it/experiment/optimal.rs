@@ -483,7 +483,8 @@ fn advised_twin_is_ranked_as_the_team_that_it_equals() {
 
     let is_original = |team: &&Value| team["agents"] == 1 && team["architecture"] == "preassigned_lead";
     let original = answer["teams"].as_array().expect("teams").iter().find(is_original).expect("the original");
-    for key in ["standing", "worse_by", "on_front"] {
+    assert_eq!([&advised["standing"], &original["standing"]], ["advised", "worse"]);
+    for key in ["worse_by", "on_front"] {
         assert_eq!(advised[key], original[key], "{key}");
     }
     assert!(advised["worse_by"]["mean"].as_f64().expect("a difference") > 0.0);

@@ -5,7 +5,8 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::support::binary::brooks;
+use crate::support::binary::{brooks, done};
+use crate::support::text::flat;
 
 /// Returns the screen of a command, with its wrapped lines joined.
 fn screen(command: &str) -> String {
@@ -82,7 +83,7 @@ fn frequent_refusals_come_with_the_pace_that_avoids_them() {
 #[test]
 fn refusals_name_the_largest_team_that_has_none() {
     // Two agents make 12 calls a minute.
-    let text = screen("sweep --tasks 100 --latency 10s --rate-limit 15 -n 1,2,4,8 -r 3");
+    let text = screen("sweep --tasks 100 --latency 10s --rate-limit 15 -n 1,2,4,8 -r 3 --set retry.attempts=100");
 
     assert!(text.starts_with("Use 4 agents") && text.contains("call every 4 s or use 2 agents (8m 20s)."), "{text}");
 }
@@ -232,7 +233,7 @@ fn budget_is_answered_first_if_every_team_costs_the_same() {
 
 #[test]
 fn refused_team_gets_one_remedy_for_the_burst() {
-    let text = screen("sweep --tasks 100 --latency 10s --rate-limit 15 -n 1,2,4,8 -r 3");
+    let text = screen("sweep --tasks 100 --latency 10s --rate-limit 15 -n 1,2,4,8 -r 3 --set retry.attempts=100");
 
     assert_eq!(text.matches("rate_limits.burst=1").count(), 1, "{text}");
     assert!(text.find("The limit refuses").unwrap() < text.find("A client that keeps").unwrap(), "{text}");
@@ -271,7 +272,7 @@ fn fit_starts_with_the_prediction_that_was_asked_for() {
 #[test]
 fn a_size_that_avoids_refusals_is_offered_once_with_its_time() {
     // Four agents send exactly 60 calls of 4 s a minute.
-    let text = screen("sweep --tasks 500 --latency 4s --rate-limit 60 -r 2");
+    let text = screen("sweep --tasks 500 --latency 4s --rate-limit 60 -r 2 --set retry.attempts=1000");
     assert!(text.contains("or use 4 agents (8m 20s)."), "{text}");
     assert!(!text.contains("keeps to the limit's pace"), "{text}");
 }
@@ -373,4 +374,20 @@ fn no_rate_limit_is_offered_for_a_deadline_that_no_limit_meets() {
     let screen = brooks(&format!("{job} --rate-limit 4")).run().exits(1).stdout;
 
     assert!(screen.contains("without it either") && !screen.contains("deadline needs"), "{screen}");
+}
+
+#[test]
+fn json_headline_has_the_opening_lines_of_the_screen() {
+    for line in [
+        "sweep --tasks 12 --serial 25% --latency 10s --axis scaling=fixed,scaled -n 1,2,4 -r 2",
+        "optimal --tasks 40 --latency 5s --rate-limit 12 --set rate_limits.when_limited=wait -n 1,2",
+    ] {
+        let answer = brooks(&format!("{line} --format json")).run().json();
+        let lines: Vec<&str> =
+            answer["headline"].as_array().unwrap().iter().map(|line| line.as_str().unwrap()).collect();
+
+        let screen = done(line);
+        let (opening, _) = screen.split_once("\n\n").unwrap();
+        assert_eq!(flat(opening), flat(&lines.join(" ")));
+    }
 }

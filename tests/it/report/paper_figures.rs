@@ -278,7 +278,7 @@ fn title_of_growing_jobs_names_the_axis_although_the_times_are_equal() {
 #[test]
 fn caption_warns_if_the_advised_team_runs_out_of_retries() {
     for (limit, warns) in [(30, true), (3000, false)] {
-        let figure = saved("", &[&format!("sweep --tasks 96 --latency 20s --rate-limit {limit} -n 1,16")]).figure;
+        let figure = saved("", &[&format!("sweep --tasks 96 --latency 20s --rate-limit {limit} -n 16,24")]).figure;
         assert_eq!(caption_lines(&figure).join(" ").contains("run out of retries"), warns, "{figure}");
     }
 }
@@ -376,7 +376,7 @@ fn tall_panel_does_not_flatten_the_bands_of_another() {
 
 #[test]
 fn caption_says_at_which_rings_retries_run_out() {
-    let figure = saved("", &["sweep --tasks 96 --latency 30s --rate-limit none,10,30 -n 1,2,4,8,16,32"]).figure;
+    let figure = saved("", &["sweep --tasks 96 --latency 30s --rate-limit none,10,30 -n 32,48"]).figure;
     assert!(figure.contains("At the rings for 10 requests a minute and 30 requests a minute,"), "{figure}");
 }
 

@@ -71,7 +71,7 @@ fn long_calls_get_their_sustained_rate_beside_the_opening_burst() {
 
 #[test]
 fn answer_warns_of_used_up_retries_in_place_of_the_note() {
-    let line = "sweep --tasks 200 --latency 4s -n 1,4,16 --set requests_per_minute=100 -r 4 --set diagnosis.runs=0";
+    let line = "sweep --tasks 200 --latency 4s -n 16,32 --set requests_per_minute=100 -r 4 --set diagnosis.runs=0";
     let ran = brooks(line).run().exits(0);
     let text = flat(&ran.stdout);
 
@@ -81,6 +81,20 @@ fn answer_warns_of_used_up_retries_in_place_of_the_note() {
 
     let notes = brooks(&format!("{line} --format json")).run().json()["notes"].take();
     assert!(notes.as_array().unwrap().iter().any(|note| note["code"] == "meaning" && note["key"] == "rate_limits"));
+}
+
+#[test]
+fn team_that_loses_calls_to_the_limit_is_not_advised() {
+    // The limit allows a call every 2 s, which keeps ten agents busy.
+    let job = "--tasks 100 --latency 20s --rate-limit 30 -n 5,10,20 --set diagnosis.runs=0";
+    let waiting = "--set rate_limits.when_limited=wait";
+    for command in ["sweep -r 4", "optimal"] {
+        let text = flat(&done(&format!("{command} {job}")));
+        assert!(text.starts_with("Use 10 agents: 3m 20s"), "{text}");
+        assert!(text.contains("With 20 agents (") && text.contains("makes calls use up their retries."), "{text}");
+        assert!(text.contains(&format!("waits its turn, add {waiting}.")), "{text}");
+        assert!(done(&format!("{command} {job} {waiting}")).starts_with("Use 20 agents"));
+    }
 }
 
 #[test]

@@ -55,6 +55,8 @@ fn sweep_fit_and_baseline_commands_agree_on_the_scaling_law() {
         assert!(baseline.replace(' ', "").contains(&format!("\"law\":\"{law}\"")), "{law}: {baseline}");
         let named = [&sweep["fits"][0]["verdict"]["law"], &sweep["laws"][0]["fitted_law"], &fit["verdict"]["law"]];
         assert_eq!(named, [law; 3], "{scenario}");
+        // Only the folder says that a team has a lead, which the laws do not count.
+        let fit = run("fit out --resamples 0 --format json").json();
         let [own, other] =
             [&sweep["fits"][0], &fit].map(|it| it["laws"]["amdahl"]["parameters"]["p"]["estimate"].as_f64().unwrap());
         assert!((own - other).abs() < 1e-6, "{own} and {other}");
@@ -79,4 +81,24 @@ fn fit_does_not_mistake_a_falling_curve_for_noise_or_linear_growth() {
 #[test]
 fn fit_command_suggests_a_sweep_when_given_a_trace_file() {
     brooks("fit traces/research.steps.jsonl").run().fails(2, "brooks sweep traces/research.steps.jsonl");
+}
+
+#[test]
+fn sweep_gives_one_set_of_parameters_for_a_curve() {
+    let job = "--tasks 40 --serial 10% --latency 30s --conflict-probability 0.05 -n 1,2,3,5,9,17,33 -r 10";
+    let line = format!("sweep {job} -a self_claim,lead_dynamic --set diagnosis.runs=0 --format json");
+    let sweep = brooks(&line).run().json();
+
+    for curve in 0..2 {
+        let laws = &sweep["laws"][curve];
+        let fits = &sweep["fits"][curve]["laws"];
+        let mut pairs = vec![("usl", "sigma", "sigma"), ("usl", "kappa", "kappa"), ("usl", "lambda", "gunther_lambda")];
+        if let Some(law @ ("amdahl" | "saturation")) = laws["fitted_law"].as_str() {
+            pairs.push((law, "p", "p"));
+        }
+        for (law, parameter, column) in pairs {
+            let fitted = fits[law]["parameters"][parameter]["estimate"].as_f64().unwrap();
+            assert!((fitted - laws[column].as_f64().unwrap()).abs() < 1e-12, "{column}: {fits} against {laws}");
+        }
+    }
 }

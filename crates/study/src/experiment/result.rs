@@ -333,6 +333,18 @@ impl PointResult {
         self.incident(IncidentKind::RetriesExhausted as usize).filter(|calls| *calls >= NOTABLE_CALLS)
     }
 
+    /// Returns true if most of the failed calls are refusals by a rate limit, and not errors of the provider.
+    pub(crate) fn is_mostly_refused(&self) -> bool {
+        let [refusals, errors] = [IncidentKind::CallRefused, IncidentKind::CallFailed]
+            .map(|kind| self.incident(kind as usize).unwrap_or(0.0));
+        refusals > errors
+    }
+
+    /// Returns true if a rate limit makes calls use up their retries. A real client would lose their tasks.
+    pub(crate) fn loses_calls_to_limit(&self) -> bool {
+        self.abandoned_calls().is_some() && self.is_mostly_refused()
+    }
+
     /// Returns the mean number of calls that the provider answered.
     #[doc(hidden)]
     pub fn served_calls(&self) -> Option<f64> {

@@ -242,7 +242,13 @@ fn print_series(console: &Console, args: &RehearseCommand, missing: &[MissingRun
             console.tell_later([Note::new(NO_EFFECT, "--brief has no effect without --format csv or --format json")]);
         }
     }
-    let files = SeriesFiles { page: args.page.html.as_deref(), figure: args.svg.as_deref(), folder: None, missing };
+    let files = SeriesFiles {
+        page: args.page.html.as_deref(),
+        figure: args.svg.as_deref(),
+        folder: None,
+        missing,
+        lacks_sizes: !args.grid.has_sizes(),
+    };
     let result = series::print(console, &args.output, &args.prices, args.series_options(), files);
     console.status(&format!("The calls are in {}.", shown(&args.output)));
     result

@@ -26,6 +26,8 @@ pub(in crate::cli) struct SeriesFiles<'a> {
     pub(in crate::cli) figure: Option<&'a Path>,
     pub(in crate::cli) folder: Option<&'a Path>,
     pub(in crate::cli) missing: &'a [MissingRun],
+    /// True for a rehearsal without `-n`.
+    pub(in crate::cli) lacks_sizes: bool,
 }
 
 /// Prints what `brooks sweep FILE` prints for a series.
@@ -77,7 +79,12 @@ pub(super) fn answer(
         console.note("--reps has no effect on a series; to repeat a size, record it again, as in -n 2,2,4,4, or use rehearse -r N");
     }
 
-    let files = SeriesFiles { page: args.page.html.as_deref(), figure, folder: args.output.as_deref(), missing: &[] };
+    let files = SeriesFiles {
+        page: args.page.html.as_deref(),
+        figure,
+        folder: args.output.as_deref(),
+        ..SeriesFiles::default()
+    };
     let mut recordings = vec![Path::new(&args.scenario.scenario)];
     recordings.extend(more_files.iter().map(PathBuf::as_path));
     let model = agent_flags::model(&args.scenario.set).map(str::to_owned);
@@ -100,6 +107,7 @@ fn emit(
     let mut advice = question.advice(pool, recording.prices(), &command())?;
     advice.files = recordings.iter().map(|path| shell_os_word(path.as_os_str())).collect::<Vec<_>>().join(" ");
     advice.missing = files.missing.to_vec();
+    advice.answer.lacks_sizes = files.lacks_sizes;
     let _room = files.folder.map(earlier_sweep::make_room_without_plan).transpose()?;
     if let Some(folder) = files.folder {
         write_tables(console, &advice.answer, folder)?;

@@ -9,6 +9,7 @@
 use crate::experiment::PointResult;
 use crate::experiment::advice::AdviceGoal;
 use crate::prediction::what_if::{WorkflowRow, WorkflowSweep, is_same};
+use crate::report::document::{Headline, Role};
 use crate::report::recordings::workflow::sameness::{is_same_cost, is_same_time};
 use crate::report::recordings::workflow::{
     alternative, application, doubt, graph_warnings, load, pool, pool_caveats, remarks,
@@ -29,7 +30,7 @@ pub(super) struct WorkflowWording<'a> {
 /// The sentences of the headline, by their place on the screen.
 pub(super) struct HeadlineParts {
     /// The opening sentences: any alarms, and the advice or the reason why there is none.
-    pub(super) opening: Vec<String>,
+    pub(super) opening: Headline,
     /// The summary of the requests as they run today, unless the opening includes it.
     pub(super) current_state: Vec<String>,
     /// The sentences that qualify the advice.
@@ -64,37 +65,33 @@ impl WorkflowWording<'_> {
     }
 
     /// Returns any warnings, then the advice or the reason why there is none, and then what qualifies it.
-    pub(super) fn headline(&self) -> Vec<String> {
+    pub(super) fn headline(&self) -> Headline {
         let HeadlineParts { opening, current_state, caveats } = self.parts();
-        [opening, current_state, caveats].concat()
+        opening.with(Role::Background, [current_state, caveats].concat())
     }
 
     /// Returns the sentences of the headline, divided by their place on the screen.
     pub(super) fn parts(&self) -> HeadlineParts {
-        let mut parts = self.parts_about_calls();
-        parts.opening.splice(..0, pool_caveats::unfinished_warning(self.answer));
-        parts
-    }
-
-    fn parts_about_calls(&self) -> HeadlineParts {
         let answer = self.answer;
+        let mut opening = Headline::default().with(Role::Alarm, pool_caveats::unfinished_warning(answer));
         let alarms = remarks::alarms(answer);
         let caveats = remarks::caveats(answer);
 
         // If the simulation does not reproduce the recording, no advice is given.
         if let Some(refusal) = doubt::unreproduced_sentence(answer) {
-            let mut opening = Vec::from_iter(pool_caveats::growing_work_warning(answer));
-            opening.push(refusal);
-            opening.extend(alternative::sentence(answer));
-            opening.extend(self.pool_caveats());
-            opening.extend(alarms);
+            opening.add(Role::Alarm, pool_caveats::growing_work_warning(answer));
+            opening.add(Role::Advice, [refusal]);
+            opening.add(Role::Reason, alternative::sentence(answer));
+            opening.add(Role::Proviso, self.pool_caveats());
+            opening.add(Role::Warning, alarms);
             return HeadlineParts { opening, current_state: Vec::new(), caveats };
         }
 
         let mut summary = application::summary(answer);
         let bill_warnings = mismatches(&answer.bill);
         if let Some(measured_advice) = self.measured_advice {
-            let opening = [measured_advice, &alarms, &bill_warnings].concat();
+            opening.add(Role::Advice, measured_advice.iter().cloned());
+            opening.add(Role::Warning, [alarms, bill_warnings].concat());
             return HeadlineParts { opening, current_state: summary, caveats };
         }
 
@@ -118,10 +115,11 @@ impl WorkflowWording<'_> {
             if self.leads_with_advice() { (advice, summary) } else { ([summary, advice].concat(), Vec::new()) };
         current_state.extend(load::describe_capacity(answer));
 
-        // The first line states the cost, so warnings about the bill follow that line directly.
-        let (first_line, other_lines) = lines.split_at(lines.len().min(1));
-        let growing_work = pool_caveats::growing_work_warning(answer);
-        let opening = [growing_work.as_slice(), &alarms, first_line, &bill_warnings, other_lines].concat();
+        let mut lines = lines.into_iter();
+        opening.add(Role::Alarm, pool_caveats::growing_work_warning(answer).into_iter().chain(alarms));
+        opening.add(Role::Advice, lines.next());
+        opening.add(Role::Qualifier, bill_warnings);
+        opening.add(Role::Reason, lines);
         HeadlineParts { opening, current_state, caveats }
     }
 

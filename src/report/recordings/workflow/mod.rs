@@ -38,7 +38,7 @@ use crate::experiment::doubts::sentences;
 use crate::prediction::answer::Findings;
 use crate::prediction::what_if::WorkflowSweep;
 use crate::problem::Note;
-use crate::report::document::{Detail, Document, TableFit};
+use crate::report::document::{Detail, Document, Headline, TableFit};
 use crate::report::footer;
 use crate::report::measured::advice::overruling;
 use crate::report::recordings::application::recorded_figures;
@@ -84,7 +84,7 @@ impl WorkflowReport {
     }
 
     /// Returns the advice, or the reason why there is none, and what qualifies it.
-    pub(crate) fn headline(&self) -> Vec<String> {
+    pub(crate) fn headline(&self) -> Headline {
         self.wording().headline()
     }
 

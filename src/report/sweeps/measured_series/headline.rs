@@ -6,14 +6,15 @@ use crate::prediction::series::{
     WorkKind,
 };
 use crate::problem::{Note, plural};
+use crate::report::document::{Headline, Role};
 use crate::report::render::number;
 
 /// The headline has the advice on this many curves at most.
 const MAX_CURVES: usize = 6;
 
 /// Returns the answer, followed by its doubts.
-pub(super) fn headline(answer: &SeriesAnswer) -> Vec<String> {
-    [first_lines(answer, MAX_CURVES), reasons(answer)].concat()
+pub(super) fn headline(answer: &SeriesAnswer) -> Headline {
+    explanation(answer).with(Role::Advice, first_lines(answer, MAX_CURVES))
 }
 
 /// Returns the advice on the first curves, and counts the others.
@@ -26,10 +27,11 @@ pub(super) fn first_lines(answer: &SeriesAnswer, max_curves: usize) -> Vec<Strin
 }
 
 /// Returns the reasons for the advice, followed by its doubts.
-pub(super) fn reasons(answer: &SeriesAnswer) -> Vec<String> {
-    let mut lines = by_curve(answer, |curve| Some(reason(answer, curve)? + assumption(answer, curve)));
-    lines.extend(doubts(answer).iter().map(|doubt| doubt.text().to_owned()));
-    lines
+pub(super) fn explanation(answer: &SeriesAnswer) -> Headline {
+    let mut headline = Headline::default();
+    headline.add(Role::Reason, by_curve(answer, |curve| Some(reason(answer, curve)? + assumption(answer, curve))));
+    headline.add(Role::Warning, doubts(answer).iter().map(|doubt| doubt.text().to_owned()));
+    headline
 }
 
 /// Returns the advice on one curve, or says why there is none.
@@ -38,6 +40,10 @@ pub(crate) fn first_line(answer: &SeriesAnswer, curve: &SeriesSweep) -> String {
     let line = match curve.choice {
         SizeChoice::InDoubt => "This rehearsal cannot tell how the program scales.".to_owned(),
         SizeChoice::NoneFinished => "No size has clearly finished the job.".to_owned(),
+        SizeChoice::MissesLimits { closest } if answer.lacks_sizes => {
+            format!("The program {}, but the goal is that it {limits}.", at(curve, closest))
+        }
+        _ if answer.lacks_sizes => format!("The program {}.", at(curve, curve.series.largest().size)),
         SizeChoice::MissesLimits { closest } => {
             format!(
                 "No measured size {limits}. At size {}, the program {}.",
@@ -58,14 +64,21 @@ pub(crate) fn first_line(answer: &SeriesAnswer, curve: &SeriesSweep) -> String {
 /// Returns the time and the cost of one row, and says if it is advised or misses a limit.
 pub(super) fn describe_row(answer: &SeriesAnswer, curve: &SeriesSweep, row: &SeriesRow) -> String {
     let verdict = match (row.is_late(answer.limits), row.is_over_budget(answer.limits)) {
-        _ if curve.advised_size() == Some(row.size) => " This size is advised.",
+        _ if curve.advised_size() == Some(row.size) && !answer.lacks_sizes => " This size is advised.",
         (true, true) => " It is late and over the budget.",
         (true, false) => " It is late.",
         (false, true) => " It is over the budget.",
         (false, false) => "",
     };
-    let place = curve.series.axes.appended_to(&format!("size {}", number::count(row.size.into())));
-    format!("At {place}, the program {}.{verdict}", time_and_cost(row, true))
+    let axes = &curve.series.axes;
+    let subject = if !answer.lacks_sizes {
+        format!("At {}, the program", axes.appended_to(&format!("size {}", number::count(row.size.into()))))
+    } else if axes.is_empty() {
+        "The program".to_owned()
+    } else {
+        format!("With {axes}, the program")
+    };
+    format!("{subject} {}.{verdict}", time_and_cost(row, true))
 }
 
 fn at(curve: &SeriesSweep, size: u32) -> String {
@@ -133,6 +146,7 @@ fn reason(answer: &SeriesAnswer, curve: &SeriesSweep) -> Option<String> {
     let grows = curve.series.work() == WorkKind::Grows;
     let limits = describe_limits(answer.limits);
     match curve.choice {
+        SizeChoice::Open if answer.lacks_sizes => None,
         SizeChoice::Open if grows => Some("brooks cannot tell whether their answers are better.".to_owned()),
         SizeChoice::Open if answer.curves.len() == 1 => Some(
             "One size cannot show how it scales, or whether its work is fixed. Rehearse several, as in -n 2,4,8."

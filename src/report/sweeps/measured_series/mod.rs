@@ -17,7 +17,7 @@ pub(crate) use self::missing::MissingRun;
 use crate::prediction::series::{SeriesAnswer, SeriesSweep};
 use crate::problem::Note;
 use crate::report::answer::{Advice, Audience, Frame};
-use crate::report::document::{Detail, Document};
+use crate::report::document::{Detail, Document, Headline};
 use crate::report::footer_without_seed;
 use crate::report::laws::fit::lines_of_study;
 use crate::report::sweeps::rows::{Series, table_csv};
@@ -73,7 +73,7 @@ impl Advice for SeriesAdvice {
                 document.list("", &headline::first_lines(answer, MAX_CURVES_IN_DETAIL));
             }
         } else {
-            document.wrapped_headline(self.headline()).gap();
+            document.answer(&self.headline()).gap();
         }
         if !detail.is_screen() && !detail.is_page() {
             missing::add_to(&mut document, &self.missing);
@@ -119,7 +119,7 @@ impl Advice for SeriesAdvice {
         table_csv(&columns)
     }
 
-    fn headline(&self) -> Vec<String> {
+    fn headline(&self) -> Headline {
         headline::headline(&self.answer)
     }
 

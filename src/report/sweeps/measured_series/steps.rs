@@ -40,7 +40,8 @@ fn add_tables(document: &mut Document, answer: &SeriesAnswer, is_verbose: bool) 
     for SeriesSweep { series, .. } in answer.curves.iter().take(max_curves) {
         for size in &series.sizes()[series.sizes().len().saturating_sub(size_count)..] {
             let Some(table) = program_steps::table(&size.steps, max_rows) else { continue };
-            let caption = series.axes.appended_to(&format!("Steps at size {}", size.size)) + ":";
+            let title = if answer.lacks_sizes { "Steps".to_owned() } else { format!("Steps at size {}", size.size) };
+            let caption = series.axes.appended_to(&title) + ":";
             document.gap().captioned_table(&caption, table, TableFit::Wrap);
             has_table = true;
         }

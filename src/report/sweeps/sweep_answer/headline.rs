@@ -8,13 +8,13 @@ use crate::experiment::causes::NOTABLE;
 use crate::experiment::summary::findings::{Claim, Gap};
 use crate::experiment::summary::ranking::loses_to_one_agent;
 use crate::problem::plural;
+use crate::report::document::{Headline, Role};
 use crate::report::measured::advice::overruling_among;
 use crate::report::render::number;
 use crate::report::sweeps::sweep_answer::view::SweepView;
 use crate::report::sweeps::sweep_answer::{beyond_log, effect, provider, searched, size_reasons, spending, stream};
 use crate::report::wording::advice::{baseline_name, nothing_completed};
-use crate::report::wording::headline::{Headline, Role};
-use crate::report::{listed, wording::conditions, wording::job, wording::outcome, wording::streams};
+use crate::report::{listed, wording::conditions, wording::job, wording::outcome, wording::retries, wording::streams};
 use crate::scenario::ScenarioFile;
 use crate::spec::Spec;
 
@@ -31,13 +31,14 @@ pub(super) fn build(view: &SweepView<'_>) -> Headline {
     if let Some(caveat) = searched::skipped_search(view) {
         headline.append_sentence(caveat);
     }
+    headline.add(Role::Reason, provider::avoided_losses_line(view));
     headline.add(Role::Alarm, stream::overload_alarm(view));
 
     // The paced client is the remedy for refusals, so it follows the line that counts them.
     let mut limit_line = provider::limit_line(view);
     if !provider::reports_refusals(view) {
         // The advice on several conditions stays together.
-        let role = if view.advice.groups.len() > 1 { Role::Warning } else { Role::Limit };
+        let role = if view.advice.groups.len() > 1 { Role::Warning } else { Role::Qualifier };
         headline.add(role, limit_line.take());
     }
     // The lines on a team beyond its log take the place of the demand.
@@ -254,7 +255,7 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
         }
         let mut headline = Headline::new(vec![summary + "."]);
         headline.add(Role::Advice, [outcome::range(&team)]);
-        headline.add(Role::Premise, beyond_log::lines(view, choice.team));
+        headline.add(Role::Proviso, beyond_log::lines(view, choice.team));
         return headline;
     }
 
@@ -283,7 +284,7 @@ pub(super) fn for_group(view: &SweepView<'_>, rows: &[usize], choice: Option<Tea
         headline.add(Role::Reason, [reasons.join(" ")]);
     } else {
         headline.add(Role::Reason, (choice.team != choice.fastest).then(|| explain_choice(view, rows, choice)));
-        headline.add(Role::Premise, beyond_log);
+        headline.add(Role::Proviso, beyond_log);
         headline.add(Role::Warning, cheaper);
     }
     if matches!(view.advice.metric.as_str(), "quality" | "all_right") {
@@ -349,7 +350,7 @@ fn for_searched_group(view: &SweepView<'_>, rows: &[usize], choice: Option<TeamC
 
     let mut headline = Headline::new(vec![advice]);
     headline.add(Role::Reason, [reason.join(" ")]);
-    headline.add(Role::Premise, exact_times.into_iter().chain(beyond_log));
+    headline.add(Role::Proviso, exact_times.into_iter().chain(beyond_log));
     Some(headline)
 }
 
@@ -386,6 +387,10 @@ fn speedup_over_untried_single_agent(
 
 /// Explains why a team is advised, and whether it is at the end of the sizes that were tried.
 fn explain_choice(view: &SweepView<'_>, rows: &[usize], choice: TeamChoice) -> String {
+    if let Some(row) = choice.losing_calls {
+        return retries::ruled_out(&view.team(row), &figures(view, row));
+    }
+
     let agents = view.sweep.rows[choice.team].agents;
     let sizes = rows.iter().map(|&row| view.sweep.rows[row].agents);
     let smallest = sizes.clone().min();

@@ -41,7 +41,7 @@ use crate::experiment::summary::findings::{Claim, Finding};
 use crate::experiment::{PointResult, SweepResult};
 use crate::prediction::answer::{AdvisedRow, Findings, VerdictBasis};
 use crate::problem::Note;
-use crate::report::document::{Detail, Document};
+use crate::report::document::{Detail, Document, Headline, Role};
 use crate::report::measured::advice::overruling;
 use crate::report::render::chart::panel_chart::PanelChart;
 use crate::report::render::table::{TERMINAL_WIDTH, Table};
@@ -52,7 +52,6 @@ use crate::report::sweeps::verdict_table::VerdictTable;
 use crate::report::sweeps::{both_jobs, charts, sweep_summary};
 use crate::report::wording::explanations::{rests_on_line, tested};
 use crate::report::wording::findings::{FindingWords, ON_SCREEN, Telling, ToldFinding};
-use crate::report::wording::headline::Headline;
 use crate::report::wording::job::{agents_line, job_line, unusual_baseline};
 use crate::report::wording::{advice, causes, outcome};
 use architectures::ArchitectureComparison;
@@ -64,7 +63,7 @@ use view::SweepView;
 pub struct SweepAnswer<'a> {
     view: SweepView<'a>,
     /// A headline that replaces the default headline. The sweep of a workflow has its own, for example.
-    custom_headline: Option<Vec<String>>,
+    custom_headline: Option<Headline>,
     /// For each condition of a workflow's sweep, the row with the advised number of shared slots.
     pub(crate) advised_slots: Vec<usize>,
 }
@@ -79,7 +78,7 @@ impl<'a> SweepAnswer<'a> {
         SweepAnswer::of(sweep, &Findings::of_teams(sweep, &Focus::default()))
     }
 
-    pub(crate) fn with_headline(self, headline: Vec<String>) -> SweepAnswer<'a> {
+    pub(crate) fn with_headline(self, headline: Headline) -> SweepAnswer<'a> {
         SweepAnswer { custom_headline: Some(headline), ..self }
     }
 
@@ -117,24 +116,36 @@ impl<'a> SweepAnswer<'a> {
         summary.needs_overview.then_some(summary)
     }
 
-    /// Returns the advised point; `None` if no team is reliable, or if the sweep covers several conditions.
+    /// Returns the advised point; `None` if no team is reliable, if more agents keep helping, or if the sweep covers
+    /// several conditions.
     pub fn advised(&self) -> Option<&'a PointResult> {
         // `only` is the advised row if the sweep has a single set of competing teams.
-        self.findings().decision.only.map(|row| &self.view.sweep.rows[row])
+        self.unless_open(self.findings().decision.only).map(|row| &self.view.sweep.rows[row])
+    }
+
+    /// Returns the winner of a contest, unless more agents keep helping. The studies then use the best team of the grid,
+    /// but no output names it.
+    pub(crate) fn unless_open(&self, winner: Option<usize>) -> Option<usize> {
+        winner.filter(|&row| !self.summary().is_open(row))
     }
 
     /// Returns the advice, the rule by which the team was chosen, and the doubts about the advice, one line each. For a
     /// sweep that is too large for a table, the advice is followed by the condition that matters most.
     pub fn headline(&self) -> Vec<String> {
-        match &self.custom_headline {
-            Some(headline) => headline.clone(),
-            None => [self.advice().into_lines(), sentences(&self.findings().doubts)].concat(),
-        }
+        self.lines().into_lines()
     }
 
-    /// Returns the index in the headline at which a premise belongs, unless the headline has been replaced.
-    pub(crate) fn premise_position(&self) -> usize {
-        self.advice().premise_position()
+    /// Returns the headline with the roles of its lines.
+    pub(crate) fn lines(&self) -> Headline {
+        if let Some(headline) = &self.custom_headline {
+            return headline.clone();
+        }
+
+        let mut headline = self.advice().with(Role::Warning, sentences(&self.findings().doubts));
+        if !self.view.is_comparison && self.findings().verdict_basis() == Some(VerdictBasis::Simulated) {
+            headline.add(Role::Overview, both_jobs::comparison(&self.finding_words()));
+        }
+        headline
     }
 
     fn advice(&self) -> Headline {
@@ -151,6 +162,7 @@ impl<'a> SweepAnswer<'a> {
             && self.is_summarised()
         {
             let mut lines = headline::of_overview(&self.view, sweep_summary::headline(summary));
+            lines.extend(provider::avoided_losses_line(&self.view));
             lines.extend(outcome::correction_note(self.view.advice.outcomes.iter().flatten()));
             return Headline::new(lines);
         }
@@ -315,11 +327,10 @@ impl<'a> SweepAnswer<'a> {
         laws.iter().flat_map(VerdictTable::sentences).chain(findings.iter().map(ToldFinding::joined)).collect()
     }
 
-    /// Returns the sentences with which the screen opens: the answer, and what was simulated.
-    #[doc(hidden)]
-    pub fn opening(&self) -> Vec<String> {
+    /// Returns the sentences with which the screen opens: the answer with its `additions`, and what was simulated.
+    pub(crate) fn opening(&self, additions: &Headline) -> Vec<String> {
         let screen = self.parts(Detail::terminal(TERMINAL_WIDTH));
-        [screen.answer, screen.job, screen.simulated].concat()
+        [screen.answer.merged(additions).into_lines(), screen.job, screen.simulated].concat()
     }
 
     /// Returns true if the question is how fast the teams are, which is what the laws are about.
@@ -518,9 +529,6 @@ impl<'a> SweepAnswer<'a> {
             Some(comparison) if detail.is_screen() => self.compare_architectures(&mut screen, &comparison),
             _ => (screen.laws, screen.findings) = self.laws_and_findings(detail.is_verbose),
         }
-        if self.custom_headline.is_none() && self.findings().verdict_basis() == Some(VerdictBasis::Simulated) {
-            screen.answer.splice(..0, both_jobs::comparison(&self.finding_words()));
-        }
         beyond_log::add_to_legend(&self.view, &mut screen);
         screen
     }
@@ -599,7 +607,7 @@ impl<'a> SweepAnswer<'a> {
 
         Screen {
             title: self.view.sweep.scenario.clone(),
-            answer: self.headline(),
+            answer: self.lines(),
             job,
             simulated,
             points: Some(grid),
@@ -611,11 +619,12 @@ impl<'a> SweepAnswer<'a> {
 
     /// Builds the screen of a sweep with too many points for a table: the summary, with a grid of advice.
     fn screen_with_advice_grid(&self, detail: Detail) -> Screen {
-        let mut screen = sweep_summary::screen(self.summary(), &self.headline(), detail);
+        let mut screen = sweep_summary::screen(self.summary(), self.lines(), detail);
         // For an overview, the screen may shorten the headline, so the caveats of the headline are added as warnings.
         if self.overview().is_some() {
             screen.warnings.extend(provider::limit_line(&self.view));
             screen.warnings.extend(provider::retries_line(&self.view));
+            screen.warnings.extend(provider::avoided_losses_line(&self.view));
             screen.warnings.extend(sentences(&self.findings().doubts));
             screen.warnings.extend(outcome::correction_note(self.view.advice.outcomes.iter().flatten()));
         }
@@ -665,6 +674,7 @@ impl<'a> SweepAnswer<'a> {
             let unrivalled = findings.decision.by_settings.iter().filter(|(rows, _)| rows.len() == 1);
             chosen.extend(unrivalled.filter_map(|(_, row)| row.map(AdvisedRow::imposed)));
         }
+        chosen.retain(|advised| !self.summary().is_open(advised.row));
         for AdvisedRow { row, ties, .. } in &mut chosen {
             // One agent is the same team under every architecture.
             ties.retain(|&tie| self.view.team(tie) != self.view.team(*row));

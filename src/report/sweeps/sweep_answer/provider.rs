@@ -2,7 +2,7 @@
 //! that team, and the calls that it gives up.
 
 use crate::experiment::PointResult;
-use crate::experiment::advice::Subject;
+use crate::experiment::advice::{Policy, Subject};
 use crate::experiment::causes::QuotaEnd;
 use crate::experiment::summary::demand::{Demand, Refusals, RequestPace};
 use crate::prediction::answer::{LimitEffect, LimitEffectKind, PacedAdvice};
@@ -188,6 +188,25 @@ fn pace_clause(view: &SweepView<'_>, row: usize, paced: &PacedAdvice) -> String 
     let option =
         if paced.arguments.is_empty() { String::new() } else { format!(" ({})", shell_words(&paced.arguments)) };
     format!("a client that keeps to the limit's pace {outcome}{option}{problem}")
+}
+
+/// Offers a client that waits, if lost calls have ruled out a team. The reason for a single choice names that team.
+pub(super) fn avoided_losses_line(view: &SweepView<'_>) -> Option<String> {
+    let row = view.advice.teams_losing_calls().next()?;
+    if view.findings.decision.policy != Policy::Teams || view.findings.decision.is_overruled() {
+        return None;
+    }
+
+    let mut sentences = Vec::new();
+    if view.advice.groups.len() > 1 {
+        sentences.push("Teams whose calls use up their retries at the rate limit are not advised.".to_owned());
+    }
+    // `limit_line` has its own offer.
+    if limit_effect(view).is_none() {
+        let arguments = view.findings.summary.waiting_client(row, &view.sweep.rows[row]);
+        sentences.extend(arguments.as_deref().map(retries::offer_to_wait));
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
 /// Returns true if `retries_line` warns, or if it need not because the user chooses only a size and the advised teams

@@ -53,10 +53,10 @@ pub(super) fn without_team(view: &SweepView<'_>, rows: &[usize], words: OptimalW
     let diagnosis = view.findings.diagnosis().filter(|(row, _)| is_cause_unnamed && rows.contains(row));
     let bottleneck = diagnosis.and_then(|(_, diagnosis)| diagnosis.largest(RemedyGoal::Time));
     let Some((_, finding)) = bottleneck.filter(|(_, finding)| !finding.cause.is_about_tasks()) else {
-        return words.answer();
+        return words.answer().into_lines();
     };
 
-    let mut lines = OptimalWords { larger_teams: None, ..words }.answer();
+    let mut lines = OptimalWords { larger_teams: None, ..words }.answer().into_lines();
     lines.push(format!("Larger teams are unlikely to help. The bottleneck is {}.", causes::name(&finding.cause)));
     lines
 }

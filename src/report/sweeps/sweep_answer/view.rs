@@ -118,7 +118,7 @@ impl<'a> SweepView<'a> {
         self.findings.decision.advised.iter().map(|advised| advised.row).collect()
     }
 
-    /// Like `advised_rows`, without the rows of open curves, which only programs get as advice.
+    /// Like `advised_rows`, without the rows of open curves, which no output names.
     pub(super) fn starred_rows(&self) -> Vec<usize> {
         let mut rows = self.advised_rows();
         rows.retain(|&row| !self.findings.summary.is_open(row));

@@ -44,9 +44,9 @@ pub struct SweepReport<'a> {
 }
 
 impl SweepReport<'_> {
-    /// Returns a summary: the advice, the verdicts on the curves, the endings of runs, and missing points.
-    pub(crate) fn verdict_of(&self, answer: &SweepAnswer<'_>) -> Vec<String> {
-        let mut lines = [answer.headline(), answer.all_notes()].concat();
+    /// Returns what follows the headline in a summary: the verdicts on the curves, the endings of runs, and missing points.
+    pub(crate) fn remarks_on(&self, answer: &SweepAnswer<'_>) -> Vec<String> {
+        let mut lines = answer.all_notes();
         lines.push(endings(self.sweep));
         let missing_points_note = words::missing(self.sweep, &self.origin);
         if !missing_points_note.is_empty() {
@@ -60,7 +60,7 @@ impl SweepReport<'_> {
         points::facets(self.sweep, answer, &Layout::of(self.sweep))
     }
 
-    pub(crate) fn json_of(&self, answer: &SweepAnswer<'_>, verdict: &[String]) -> Value {
+    pub(crate) fn json_of(&self, answer: &SweepAnswer<'_>, frame: &data::Frame, verdict: &[String]) -> Value {
         let counts = words::Counts::of(self.sweep.rows.iter());
         json!({
             "scenario": self.sweep.scenario,
@@ -75,7 +75,7 @@ impl SweepReport<'_> {
             "plan": self.origin.plan,
             "digest": self.digest().to_string(),
             "best": self.table_of(answer).to_json(),
-            "answer": data::advised(answer, &data::Frame::of_rows(answer)),
+            "answer": data::advised(answer, frame),
             "summary": data::summary(answer),
         })
     }
@@ -205,7 +205,7 @@ fn list_of(items: &[String]) -> Document {
 /// Returns the findings and headline sentences that are not on the `screen`, followed by background remarks.
 fn further_details(answer: &SweepAnswer<'_>, screen: &Screen) -> Vec<String> {
     let mut shown: Vec<String> = screen.findings.iter().map(ToldFinding::joined).collect();
-    shown.extend_from_slice(&screen.answer);
+    shown.extend(screen.answer.clone().into_lines());
 
     let (_, findings) = answer.laws_and_findings(true);
     let mut details: Vec<String> = findings.iter().map(ToldFinding::joined).collect();

@@ -166,7 +166,7 @@ fn a_team_that_rarely_completes_is_not_the_best() {
         row.completed = row.completed.min(10);
         row.stalled = 40;
     }
-    let report = report(&sweep).verdict_of(&SweepAnswer::without_diagnosis(&sweep));
+    let report = SweepAnswer::without_diagnosis(&sweep).headline();
     assert!(
         report[0].starts_with("No team completes 99 % of its runs, so none is advised")
             && report[1].contains("only 20 % of the runs complete"),
@@ -191,7 +191,7 @@ fn missing_points_are_reported_before_the_verdict() {
         page.contains("not kept in this folder")
             && page.contains(&format!("brooks 0.0.1; this page by brooks {VERSION}"))
     );
-    let json = report.json_of(&SweepAnswer::without_diagnosis(&sweep), &[]);
+    let json = report.json_of(&SweepAnswer::without_diagnosis(&sweep), &data::Frame::default(), &[]);
     assert_eq!((json["points"].as_u64(), json["of_points"].as_u64()), (Some(6), Some(24)));
 }
 

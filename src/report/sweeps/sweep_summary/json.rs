@@ -85,14 +85,14 @@ fn snake_case(name: &str) -> String {
 fn part_json(part: &WorkSummary) -> Value {
     let best = &part.best;
     let grid = &part.best.grid;
-    let row_json = |row: &[Option<GridCell>]| row.iter().map(|cell| cell.as_ref().map(cell_json)).collect::<Value>();
+    let row_json = |row: &[Option<GridCell>]| row.iter().map(|cell| cell_json(cell.as_ref()?)).collect::<Value>();
     let cells: Value = grid.cells.iter().map(|row| row_json(row)).collect();
     let (metric_name, _) = yardstick(part);
     json!({
         "figure": snake_case(metric_name),
         "conditions": best.conditions,
-        "best": best.winners.iter().map(winner_json).collect::<Value>(),
-        "standings": best.standings.iter().map(standing_json).collect::<Value>(),
+        "best": best.chosen_winners.iter().map(winner_json).collect::<Value>(),
+        "standings": best.chosen_standings.iter().map(standing_json).collect::<Value>(),
         "unsettled": best.advised.iter().filter(|advice| !advice.is_settled).count(),
         "cost_unit": if best.has_prices { "money" } else { "tokens" },
         "cost": best.cost.as_ref().map(cost_json),
@@ -130,12 +130,17 @@ fn side_json(side: &GridSide) -> Value {
     json!({ "condition": side.name, "values": side.values, "of_values": side.all })
 }
 
-fn cell_json(cell: &GridCell) -> Value {
+/// Returns `None` if more agents keep helping, so that no team is chosen.
+fn cell_json(cell: &GridCell) -> Option<Value> {
+    if cell.is_open {
+        return None;
+    }
+
     let mut json = priced_team_json(&cell.team);
     json["value"] = cell.value.into();
     json["ties"] = kinds_json(&cell.ties);
     json["settled"] = cell.is_settled.into();
-    json
+    Some(json)
 }
 
 fn shape_key(shape: CurveShape) -> String {

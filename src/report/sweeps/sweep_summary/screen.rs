@@ -3,7 +3,7 @@
 use crate::experiment::summary::SweepSummary;
 use crate::experiment::summary::findings::of_sweep;
 use crate::prediction::answer::VerdictBasis;
-use crate::report::document::{Detail, Document};
+use crate::report::document::{Detail, Document, Headline, Role};
 use crate::report::sweeps::both_jobs;
 use crate::report::sweeps::charts::law_panel_chart;
 use crate::report::sweeps::screen::Screen;
@@ -23,7 +23,7 @@ const GRID_VALUES: usize = 8;
 
 /// Returns the parts of the screen, without findings. If the output may be longer than one screen, the answer has the
 /// whole `headline`, and the grid also shows costs.
-pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail) -> Screen {
+pub(crate) fn screen(summary: &SweepSummary, headline: Headline, detail: Detail) -> Screen {
     // A width of `usize::MAX` stands for output without a limit on its width.
     let must_fit_screen = detail.is_screen() && detail.width < usize::MAX;
     let grid = if must_fit_screen {
@@ -56,7 +56,7 @@ pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail
     legend.extend(largest_team(summary).filter(|_| !(has_short_answer && shows_sizes)));
 
     Screen {
-        answer: if has_short_answer { opening(summary, headline) } else { headline.to_vec() },
+        answer: if has_short_answer { opening(summary, headline) } else { headline },
         job: Vec::from_iter(job_line(summary)),
         simulated: agents_line(summary).into_iter().chain([swept_line(summary)]).collect(),
         advice: grid.map(|grid| (grid.caption, grid.table)),
@@ -68,8 +68,9 @@ pub(crate) fn screen(summary: &SweepSummary, headline: &[String], detail: Detail
 
 /// Returns the screen of a sweep whose rows were too many to keep, with its findings and with a picture for a page.
 pub(crate) fn whole_screen(title: &str, summary: &SweepSummary, closing_line: String, detail: Detail) -> Screen {
-    let mut screen = Screen { title: title.to_owned(), ..screen(summary, &headline(summary), detail) };
-    screen.answer.splice(..0, both_jobs::comparison(&FindingWords { summary, terms: Terms::default(), advised: None }));
+    let overview = both_jobs::comparison(&FindingWords { summary, terms: Terms::default(), advised: None });
+    let headline = Headline::new(headline(summary)).with(Role::Overview, overview);
+    let mut screen = Screen { title: title.to_owned(), ..screen(summary, headline, detail) };
     (screen.laws, screen.findings) = laws_and_findings(summary);
     screen.warnings.extend(explanations::overload_line(summary));
     screen.closing.push(closing_line);
@@ -103,9 +104,9 @@ fn laws_and_findings(summary: &SweepSummary) -> (Option<VerdictTable>, Vec<ToldF
     (table, findings)
 }
 
-/// Returns the short answer: the first line of `headline`, and a line on the cost or on the effects of the conditions.
-fn opening(summary: &SweepSummary, headline: &[String]) -> Vec<String> {
-    let mut lines = Vec::from_iter(headline.first().cloned());
+/// Returns the short answer: `headline` up to its advice, and a line on the cost or on the effects of the conditions.
+fn opening(summary: &SweepSummary, headline: Headline) -> Headline {
+    let mut lines = Vec::new();
     if let Some(part) = summary.parts.first() {
         // If there is no team to choose, the headline already gives the cost. The second line then says how much each
         // condition changes the result.
@@ -115,8 +116,10 @@ fn opening(summary: &SweepSummary, headline: &[String]) -> Vec<String> {
             lines.extend(cost_range(part, summary.parts.len() > 1));
         }
     }
-    lines.dedup();
-    lines
+
+    let mut opening = headline.up_to_advice();
+    opening.add_missing(Role::Warning, lines);
+    opening
 }
 
 /// Returns a warning if there is a choice of teams, and some advised team has the largest size that was tried.

@@ -127,15 +127,27 @@ impl SweepAdvice {
         teams.is_some_and(|(chosen, fastest)| fastest.team.cost > (1.0 + INDIFFERENCE) * chosen.team.cost)
     }
 
+    /// Returns true if lost calls have ruled out the team that would be advised in some group.
+    pub(crate) fn avoids_lost_calls(&self) -> bool {
+        self.teams_losing_calls().next().is_some()
+    }
+
+    /// Returns the rows that would be advised if a rate limit did not make their calls use up their retries.
+    pub fn teams_losing_calls(&self) -> impl Iterator<Item = usize> {
+        self.groups.iter().filter_map(|(_, choice)| choice.as_ref()?.losing_calls)
+    }
+
     /// Returns the choice in the group that consists of exactly these rows.
     pub fn choice(&self, rows: &[usize]) -> Option<TeamChoice> {
         self.decision(rows).map(|decision| decision.choice)
     }
 
-    /// Applies the rule to some rows. An exact tie goes to the team that comes first in `rows`.
+    /// Applies the rule to some rows of a check. An exact tie goes to the team that comes first in `rows`. Lost calls do
+    /// not count, because a baseline does not record them.
     pub(crate) fn choose_in_order(&self, rows: &[usize]) -> Option<TeamChoice> {
         let (contender_rows, contenders) = select_contenders(rows, &self.contenders);
-        let teams: Vec<Candidate> = contenders.iter().map(|contender| contender.team).collect();
+        let teams: Vec<Candidate> =
+            contenders.iter().map(|contender| Candidate { loses_calls: false, ..contender.team }).collect();
         Some(choose(&teams, &AdviceGoal::default())?.reindexed(&contender_rows))
     }
 }

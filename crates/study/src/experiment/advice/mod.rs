@@ -21,6 +21,7 @@ pub use outcome::TeamOutcome;
 pub use policy::{Contest, Mismatch, Policy, RealRun, RunEvidence, Subject, TimeMetric};
 pub(crate) use race::TeamRace;
 pub(crate) use rule::Priority;
+pub(crate) use rule::outlasts_drop;
 pub use rule::{AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, is_reliable};
 pub use rule::{FastestAmong, QUALITY_TOLERANCE};
 pub(crate) use rule_inputs::{Criterion, RuleInputs, RuleMetrics};

@@ -30,6 +30,8 @@ pub struct TeamOutcome {
     /// Corrected time divided by simulated time, if recorded teams correct it.
     pub correction: Option<f64>,
     pub is_eligible: bool,
+    /// True if a rate limit makes calls of a job use up their retries. The requests of a workflow fail instead.
+    loses_calls: bool,
 }
 
 impl TeamOutcome {
@@ -74,6 +76,7 @@ impl TeamOutcome {
             quality: *row.quality()?,
             correction: None,
             is_eligible,
+            loses_calls: metric == TimeMetric::Makespan && !row.has_requests() && row.loses_calls_to_limit(),
         })
     }
 
@@ -109,6 +112,7 @@ impl TeamOutcome {
             quality: self.quality.mean,
             quality_margin: if self.quality.half_width.is_finite() { self.quality.half_width } else { 0.0 },
             is_eligible: self.is_eligible,
+            loses_calls: self.loses_calls,
             ..Candidate::new(self.agents, time.mean, time.p90, cost)
         }
     }

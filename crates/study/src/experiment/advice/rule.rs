@@ -117,12 +117,23 @@ pub struct Candidate {
     pub quality_margin: f64,
     /// False rules the team out, for example because too few of its runs complete.
     pub is_eligible: bool,
+    /// True if a rate limit makes the team's calls use up their retries. It is then advised only for lack of another.
+    pub loses_calls: bool,
 }
 
 impl Candidate {
     /// Creates an eligible team whose results are all correct.
     pub fn new(agents: u32, time: f64, time_p90: f64, cost: f64) -> Candidate {
-        Candidate { agents, time, time_p90, cost, quality: 1.0, quality_margin: 0.0, is_eligible: true }
+        Candidate {
+            agents,
+            time,
+            time_p90,
+            cost,
+            quality: 1.0,
+            quality_margin: 0.0,
+            is_eligible: true,
+            loses_calls: false,
+        }
     }
 
     /// Converts the points of a sweep, in order. Costs are tokens if no point has a price.
@@ -143,6 +154,7 @@ impl Candidate {
             quality: quality.map_or(1.0, |quality| quality.mean),
             quality_margin: quality.map(|quality| quality.half_width).filter(|width| width.is_finite()).unwrap_or(0.0),
             is_eligible: is_reliable(row),
+            loses_calls: row.loses_calls_to_limit(),
         }
     }
 }
@@ -157,6 +169,9 @@ pub struct TeamChoice {
     pub fastest: usize,
     /// The team that would be advised if quality did not count, if its quality rules it out.
     pub lower_quality: Option<usize>,
+    /// The team that would be advised if it did not [lose calls](Candidate::loses_calls). If there is one, all teams
+    /// that lose calls count as ineligible.
+    pub losing_calls: Option<usize>,
     /// True if no team within the budget meets the deadline. The advised one comes closest.
     pub misses_deadline: bool,
     /// True if no team meets the budget. The advised one is the cheapest.
@@ -180,7 +195,8 @@ impl TeamChoice {
     /// teams.
     pub(crate) fn reindexed(self, indices: &[usize]) -> TeamChoice {
         let lower_quality = self.lower_quality.map(|index| indices[index]);
-        TeamChoice { team: indices[self.team], fastest: indices[self.fastest], lower_quality, ..self }
+        let losing_calls = self.losing_calls.map(|index| indices[index]);
+        TeamChoice { team: indices[self.team], fastest: indices[self.fastest], lower_quality, losing_calls, ..self }
     }
 }
 
@@ -188,7 +204,27 @@ impl TeamChoice {
 ///
 /// The budget and the deadline narrow the choice first, then quality. Of the rest, the cheapest team that is fast
 /// enough wins. Where costs tie, the smaller team wins, then the faster one, then the first.
+///
+/// If the winner loses calls to a rate limit, the choice is repeated among the teams that lose none and meet the limits.
 pub fn choose(teams: &[Candidate], goal: &AdviceGoal) -> Option<TeamChoice> {
+    let usual = choose_among_eligible(teams, goal)?;
+    if !teams[usual.team].loses_calls {
+        return Some(usual);
+    }
+
+    let mut safe_teams = teams.to_vec();
+    for team in &mut safe_teams {
+        team.is_eligible &= !team.loses_calls && is_quality_close(team, &teams[usual.team]);
+    }
+    match choose_among_eligible(&safe_teams, goal) {
+        Some(safe) if !safe.misses_deadline && !safe.misses_budget => {
+            Some(TeamChoice { losing_calls: Some(usual.team), ..safe })
+        }
+        _ => Some(usual),
+    }
+}
+
+fn choose_among_eligible(teams: &[Candidate], goal: &AdviceGoal) -> Option<TeamChoice> {
     let mut shortlist = Shortlist::new(teams, is_usable);
     let fastest = shortlist.with_good_quality().lowest(|team| team.time)?.index;
 
@@ -216,7 +252,22 @@ pub fn choose(teams: &[Candidate], goal: &AdviceGoal) -> Option<TeamChoice> {
     let wins_by_size = fast_enough.entries.iter().any(|other| other.team.cost < teams[team].cost);
 
     let among = fastest_among(teams, &teams[fastest]);
-    Some(TeamChoice { team, fastest, lower_quality, misses_deadline, misses_budget, wins_by_size, among })
+    Some(TeamChoice {
+        team,
+        fastest,
+        lower_quality,
+        losing_calls: None,
+        misses_deadline,
+        misses_budget,
+        wins_by_size,
+        among,
+    })
+}
+
+/// Returns true if a team that adaptive runs have dropped still competes with the `remaining` teams. Those runs compare
+/// only time, cost and quality, so they may have dropped the only team that loses no calls.
+pub(crate) fn outlasts_drop<'a>(dropped: &Candidate, mut remaining: impl Iterator<Item = &'a Candidate>) -> bool {
+    !dropped.loses_calls && remaining.any(|team| team.loses_calls)
 }
 
 fn is_usable(team: &Candidate) -> bool {

@@ -7,7 +7,7 @@
 use crate::experiment::PointResult;
 use crate::experiment::advice::policy::TimeMetric;
 use crate::experiment::advice::rule::{
-    AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, of_good_quality,
+    AdviceGoal, COMPLETING, Candidate, INDIFFERENCE, TeamChoice, choose, of_good_quality, outlasts_drop,
 };
 use crate::experiment::batches::AdviceMetric::{Cost, Quality, Time};
 use crate::experiment::batches::{AdviceMetric, BatchMeans, BatchSums};
@@ -135,10 +135,13 @@ impl TeamDecision {
     pub(crate) fn new(teams: &[Contender], goal: &AdviceGoal) -> Option<TeamDecision> {
         // Dropped teams are normally out. But an unfinished sweep may lack the teams that they lost to, so they still
         // compete if no other eligible team is left.
-        let has_remaining_team = teams.iter().any(|contender| contender.team.is_eligible && !contender.is_dropped());
+        let remaining = teams.iter().filter(|contender| contender.team.is_eligible && !contender.is_dropped());
+        let remaining: Vec<&Candidate> = remaining.map(|contender| &contender.team).collect();
         let mut candidates = Vec::new();
         for contender in teams {
-            let is_out = has_remaining_team && contender.is_dropped();
+            let is_out = contender.is_dropped()
+                && !remaining.is_empty()
+                && !outlasts_drop(&contender.team, remaining.iter().copied());
             candidates.push(Candidate { is_eligible: contender.team.is_eligible && !is_out, ..contender.team });
         }
         let choice = choose(&candidates, goal)?;
@@ -148,6 +151,9 @@ impl TeamDecision {
         let mut rivals = of_good_quality(&candidates);
         // Without batch means a team's noise is unknown, so the team neither ties nor unsettles the advice.
         rivals.retain(|&rival| rival != choice.team && teams[rival].batches.is_some());
+        if choice.losing_calls.is_some() {
+            rivals.retain(|&rival| !teams[rival].team.loses_calls);
+        }
         let is_settled = !rivals.iter().any(|&rival| teams[rival].may_change_advice(advised, fastest, goal));
         let ties = rivals.into_iter().filter(|&rival| teams[rival].ties_with(advised)).collect();
         Some(TeamDecision { choice, ties, is_settled })

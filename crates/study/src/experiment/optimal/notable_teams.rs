@@ -78,6 +78,11 @@ impl OptimalResult {
     /// the best team of each other architecture. Without advice, the closest team takes its place. The teams of
     /// its architecture come first.
     pub fn notable_teams(&self, advised: Option<usize>) -> Vec<usize> {
+        self.notable_teams_and_sizes(advised, &[])
+    }
+
+    /// Like `notable_teams`, with a team of the advised architecture for each of the `named_sizes`.
+    pub fn notable_teams_and_sizes(&self, advised: Option<usize>, named_sizes: &[u32]) -> Vec<usize> {
         let last = self.teams.len().checked_sub(1);
         let Some(main) = advised.or(self.best).or_else(|| self.closest_team()).or(last) else { return Vec::new() };
         let CandidateTeam { agents, architecture, .. } = &self.teams[main];
@@ -89,9 +94,8 @@ impl OptimalResult {
         let half = sizes.clone().min_by_key(|size| size.abs_diff(agents / 2));
         let double = sizes.clone().filter(|size| size > agents).min_by_key(|size| size.abs_diff(2 * agents));
         let mut notable = vec![main];
-        for size in
-            [sizes.min(), half, next_smaller, next_larger, double].into_iter().flatten().filter(|size| size != agents)
-        {
+        let neighbours = [sizes.min(), half, next_smaller, next_larger, double].into_iter().flatten();
+        for size in neighbours.chain(named_sizes.iter().copied()).filter(|size| size != agents) {
             // A size has several teams in a search of mixes.
             notable.extend(
                 self.best_among(self.indices_of(architecture).filter(|&index| self.teams[index].agents == size)),
@@ -102,7 +106,9 @@ impl OptimalResult {
             (0..self.teams.len()).filter(|&index| self.shortfall(&self.teams[index]) != Some(Shortfall::Incomplete));
         notable.extend(self.lowest(completing, |team| loss(team, Objective::Time)));
         match self.rule_choice() {
-            Some(choice) => notable.extend([choice.fastest].into_iter().chain(choice.lower_quality)),
+            Some(choice) => {
+                notable.extend([Some(choice.fastest), choice.lower_quality, choice.losing_calls].into_iter().flatten());
+            }
             None => notable.extend(self.best),
         }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::engine::SECONDS_PER_HOUR;
-use crate::experiment::advice::{AdviceGoal, Candidate, INDIFFERENCE, choose};
+use crate::experiment::advice::{AdviceGoal, Candidate, INDIFFERENCE, choose, outlasts_drop};
 use crate::experiment::causes::NOTABLE;
 use crate::experiment::size_rules::has_levelled_off;
 
@@ -31,10 +31,6 @@ impl TriedSize {
     pub(crate) fn failed(curve: usize, agents: u32) -> TriedSize {
         let endless = Candidate::new(agents, f64::INFINITY, f64::INFINITY, f64::INFINITY);
         TriedSize { curve, team: Candidate { quality: 0.0, is_eligible: false, ..endless }, is_dropped: false }
-    }
-
-    fn candidate(&self) -> Candidate {
-        Candidate { is_eligible: self.team.is_eligible && !self.is_dropped, ..self.team }
     }
 }
 
@@ -178,7 +174,13 @@ impl TriedTeams {
     }
 
     fn candidates(&self) -> Vec<Candidate> {
-        self.teams.iter().map(TriedSize::candidate).collect()
+        let remaining = self.teams.iter().filter(|tried| tried.team.is_eligible && !tried.is_dropped);
+        let mut candidates = Vec::new();
+        for TriedSize { team, is_dropped, .. } in &self.teams {
+            let is_out = *is_dropped && !outlasts_drop(team, remaining.clone().map(|tried| &tried.team));
+            candidates.push(Candidate { is_eligible: team.is_eligible && !is_out, ..*team });
+        }
+        candidates
     }
 
     fn teams_of(&self, curve: usize) -> impl DoubleEndedIterator<Item = &Candidate> {
@@ -217,6 +219,7 @@ fn best_case_between(low: &Candidate, high: &Candidate) -> Candidate {
         quality: better_quality.quality,
         quality_margin: better_quality.quality_margin,
         is_eligible: low.is_eligible || high.is_eligible,
+        loses_calls: low.loses_calls && high.loses_calls,
     }
 }
 
@@ -237,6 +240,23 @@ mod tests {
                 None => return (tried.advised().unwrap().team.agents, sizes.len() - doublings),
             }
         }
+    }
+
+    #[test]
+    fn search_finds_the_fastest_size_that_loses_no_calls() {
+        // The time falls up to 12 agents, and calls are lost from 6 agents on.
+        let tried_size = |size: u32| {
+            let time = 600.0 / f64::from(size.min(12));
+            let team = Candidate { loses_calls: size >= 6, ..Candidate::new(size, time, time, 1.0) };
+            // Adaptive runs have dropped the slow teams.
+            TriedSize { curve: 0, team, is_dropped: size <= 4 }
+        };
+
+        let mut teams = Vec::from([1, 2, 4, 8, 16, 32].map(tried_size));
+        while let Some((_, size)) = TriedTeams::new(teams.clone(), AdviceGoal::default()).next_team() {
+            teams.push(tried_size(size));
+        }
+        assert_eq!(TriedTeams::new(teams, AdviceGoal::default()).advised().unwrap().team.agents, 5);
     }
 
     #[test]

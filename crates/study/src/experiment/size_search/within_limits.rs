@@ -94,7 +94,11 @@ impl LimitedChoice {
 
     /// Returns the sizes that the answer names.
     pub(super) fn named_sizes(&self) -> impl Iterator<Item = u32> {
-        [self.selection.quoted_size(), self.size_with_exact_times, self.size_with_spread].into_iter().flatten()
+        let result = &self.selection.result;
+        let losing_calls = result.rule_choice().and_then(|choice| Some(result.teams[choice.losing_calls?].agents));
+        [self.selection.quoted_size(), losing_calls, self.size_with_exact_times, self.size_with_spread]
+            .into_iter()
+            .flatten()
     }
 }
 

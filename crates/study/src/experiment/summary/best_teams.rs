@@ -67,6 +67,9 @@ pub struct BestTeams {
     /// One entry for each set of kinds that share first place in some contest, the most frequent first. Kinds that
     /// rarely win are left out.
     pub standings: Vec<TeamRecord>,
+    /// Like `winners` and `standings`, without the conditions under which more agents keep helping.
+    pub chosen_winners: Vec<WinningTeam>,
+    pub chosen_standings: Vec<TeamRecord>,
     /// What the advised teams cost; `None` if no cost is known.
     pub cost: Option<AdviceCost>,
     /// The conditions, the one that matters most first.
@@ -273,7 +276,12 @@ impl BestTeams {
         let compares_teams = has_choice && !store.is_sampled;
         let most_frequent_winner = if compares_teams { standings.first() } else { None };
 
+        let mut with_best_size = advised.clone();
+        with_best_size.retain(|advice| !store.points[advice.point].is_open);
+
         BestTeams {
+            chosen_winners: ranking.count_winners(&with_best_size),
+            chosen_standings: ranking.standings(&with_best_size, &conditions),
             yardstick,
             has_choice,
             is_overruled: !replaced.is_empty(),

@@ -125,9 +125,7 @@ impl SweepSummary {
     /// Returns the arguments that make the calls of a team wait at its rate limits, if most of its failed calls are
     /// refusals. Waiting does not help against the provider's errors.
     pub fn waiting_client(&self, index: usize, row: &PointResult) -> Option<Vec<String>> {
-        let refusals = row.incident(IncidentKind::CallRefused as usize)?;
-        let errors = row.incident(IncidentKind::CallFailed as usize).unwrap_or(0.0);
-        if refusals > errors { self.store.inspect(index, |team| team.waiting_client()) } else { None }
+        if row.is_mostly_refused() { self.store.inspect(index, |team| team.waiting_client()) } else { None }
     }
 }
 

@@ -37,6 +37,7 @@ pub struct PricedTeam {
 }
 
 /// The advice under one combination of conditions. Teams are given by the indices of their points.
+#[derive(Clone)]
 pub struct ConditionAdvice {
     pub(crate) point: usize,
     /// The advised team's value of the yardstick.

@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::sync::OnceLock;
 
-use crate::experiment::advice::{Criterion, Focus, TimeMetric};
+use crate::experiment::advice::{Candidate, Criterion, Focus, TimeMetric};
 use crate::experiment::causes::{ComparedTime, Robustness, SweepSource, WeakPoint, robustness};
 use crate::experiment::result::evenly;
 use crate::experiment::summary::best_teams::BestTeams;
@@ -149,7 +149,12 @@ fn find_rivals(store: &PointStore, criterion: &Criterion, advised: usize, shared
             && store.points[point].is_scaled == store.points[advised].is_scaled
             && shared_axes.iter().all(|&axis| store.level(point, axis) == store.level(advised, axis))
     });
-    let (eligible, ineligible): (Vec<usize>, _) = competitors.partition(|&point| is_eligible(store, criterion, point));
+    // A team that loses calls is no alternative to one that loses none.
+    let may_lose_calls = candidate(store, criterion, advised).is_some_and(|team| team.loses_calls);
+    let competitors = competitors
+        .filter(|&point| may_lose_calls || candidate(store, criterion, point).is_none_or(|team| !team.loses_calls));
+    let (eligible, ineligible): (Vec<usize>, _) =
+        competitors.partition(|&point| candidate(store, criterion, point).is_some_and(|team| team.is_eligible));
 
     // If the advised team is the only eligible one, the ineligible teams serve as rivals. The advised team must still
     // be tested, because it may fail under other assumptions.
@@ -157,7 +162,6 @@ fn find_rivals(store: &PointStore, criterion: &Criterion, advised: usize, shared
     evenly(rivals.len(), MOST_RIVALS).into_iter().map(|index| rivals[index]).collect()
 }
 
-fn is_eligible(store: &PointStore, criterion: &Criterion, point: usize) -> bool {
-    let rule_inputs = store.points[point].rule_inputs.as_ref();
-    rule_inputs.and_then(|rule_inputs| criterion.candidate(rule_inputs)).is_some_and(|candidate| candidate.is_eligible)
+fn candidate(store: &PointStore, criterion: &Criterion, point: usize) -> Option<Candidate> {
+    criterion.candidate(store.points[point].rule_inputs.as_ref()?)
 }

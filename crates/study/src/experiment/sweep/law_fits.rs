@@ -5,7 +5,7 @@ use crate::experiment::batches::{AdviceMetric, BatchMeans};
 use crate::experiment::result::{Curve, PointResult};
 use crate::problem::plural;
 use crate::scaling::sample::SizeGroup;
-use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement, MISFIT};
+use crate::scaling::shapes::judgement::{CurveKind, CurveShape, Judgement, MISFIT, by_workers};
 use crate::scaling::shapes::trend::{DECLINE, Trend};
 use crate::scaling::stats::t95;
 use crate::scaling::{Fit, Interval, MeasurementKind, Sample, Verdict, amdahl, fit, gustafson, law};
@@ -40,13 +40,6 @@ pub struct Fits {
     pub verdict: Verdict,
     /// Largest team size of the curve.
     pub largest: u32,
-}
-
-impl Fits {
-    /// Fits the speedups of a curve; `scaled` if the work grows with the team.
-    pub fn new(curve: &Curve<'_>, scaled: bool) -> Fits {
-        CurveVerdict::new(curve, scaled).fits
-    }
 }
 
 /// A team size, its speedup, and the scatter behind that speedup.
@@ -228,13 +221,12 @@ fn fit_laws(sample: &Sample, judgement: &Judgement, scaled: bool) -> Vec<Fit> {
         names.push("usl");
     }
 
-    let mut laws: Vec<_> = names.into_iter().filter_map(law).collect();
-    if let Some(judged) = &judgement.fit
-        && laws.iter().all(|law| law.name != judged.law.name)
-    {
-        laws.push(judged.law);
-    }
-    laws.into_iter().filter_map(|law| fit::fit_means(law, &sample.points, sample.pure).ok()).collect()
+    names.retain(|&name| judgement.law() != Some(name));
+
+    // All fits must be to the same sizes as the judged one.
+    let points = if judgement.counts_workers { by_workers(&sample.points) } else { sample.points.clone() };
+    let others = names.into_iter().filter_map(|name| fit::fit_means(law(name)?, &points, sample.pure).ok());
+    others.chain(judgement.fit.clone()).collect()
 }
 
 /// Returns true if the curve stays level, without a decline, from a size far below its largest team.

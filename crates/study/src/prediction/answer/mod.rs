@@ -306,7 +306,9 @@ impl Findings {
         let has_usual_goal = focus.limits.is_empty()
             && !self.summary.is_open(advised)
             && matches!(focus.metric.as_deref(), None | Some("quality"));
-        if !is_job || !is_simulated || !has_usual_goal {
+        // The runs under other defaults do not count lost calls.
+        let avoids_lost_calls = self.teams.avoids_lost_calls();
+        if !is_job || !is_simulated || !has_usual_goal || avoids_lost_calls {
             return None;
         }
         ComparedTeams::new(focus.source.scenario()?, sweep, &self.summary, advised)

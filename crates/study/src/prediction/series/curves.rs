@@ -30,6 +30,8 @@ pub struct SeriesAnswer {
     pub axes: Vec<String>,
     pub limits: SeriesLimits,
     pub priced_model: Option<String>,
+    /// True if the program was rehearsed as it is. Its runs then count as size 1, which sentences do not mention.
+    pub lacks_sizes: bool,
 }
 
 impl SeriesCurves {
@@ -97,7 +99,14 @@ impl SeriesCurves {
         }
         let axes: BTreeSet<&String> = self.curves.iter().flat_map(|series| series.axes.0.keys()).collect();
         let axes = axes.into_iter().cloned().collect();
-        Ok(SeriesAnswer { curves, runs: Arc::clone(&self.runs), axes, limits, priced_model: self.priced_model.clone() })
+        Ok(SeriesAnswer {
+            curves,
+            runs: Arc::clone(&self.runs),
+            axes,
+            limits,
+            priced_model: self.priced_model.clone(),
+            lacks_sizes: false,
+        })
     }
 
     fn check_budget(&self, budget: Budget) -> Result<(), Problems> {

@@ -78,7 +78,7 @@ fn header(answer: &SeriesAnswer, page: &PageRows<'_>) -> String {
     }
 
     let mut reasons = Document::default();
-    reasons.paragraphs(headline::reasons(answer));
+    reasons.paragraphs(headline::explanation(answer).into_lines());
     let missing: Vec<String> = page.rows.iter().filter(|row| row.result.is_none()).map(PageRow::place).collect();
     if !missing.is_empty() {
         reasons.warning(&format!("There is no result at {}.", first_few(missing, MAX_NAMED_ROWS).join("; ")));

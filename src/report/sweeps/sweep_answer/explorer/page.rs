@@ -33,7 +33,7 @@ impl Explorer {
     pub(crate) fn page(self, question: Option<&str>, screen: Screen, remarks: Document) -> Document {
         let Screen { title, answer, picture, job, simulated, points, advice, legend, laws, warnings, .. } = screen;
         let mut opening = Document::default();
-        opening.headline(answer);
+        opening.headline(answer.into_lines());
         let mut setting = Document::default();
         setting.paragraphs(job).paragraphs(simulated);
         let (verdicts, later_laws) = beside_answer(screen.comparison, laws);

@@ -101,8 +101,16 @@ impl StepFinding {
     }
 
     /// Returns true unless the finding is an improvement. A change of unknown cost may have a share of zero, and counts
-    /// as worse.
+    /// as worse, and so does lost work.
     pub fn is_worse(&self) -> bool {
-        self.share >= 0.0
+        self.share >= 0.0 || self.may_be_lost_work()
+    }
+
+    /// Returns true if a step is clearly called less often, or is gone. Work that was skipped looks the same as a
+    /// saving, so only a new baseline accepts that.
+    pub fn may_be_lost_work(&self) -> bool {
+        let [before, now] = self.values;
+        let counts_calls = matches!(self.metric, StepMetric::Calls | StepMetric::Presence);
+        counts_calls && now < before && self.certainty == Certainty::Clear
     }
 }

@@ -10,7 +10,7 @@ use crate::experiment::summary::verdict::JudgedTeam;
 use crate::experiment::summary::verdict::coherency::{allows_kappa, is_seen_to_fall, may_hide_kappa};
 use crate::experiment::sweep::law_fits::{TimeScatter, sample_of};
 use crate::scaling::shapes::trend::DECLINE;
-use crate::scaling::{Fit, Point, PureError, Ranged, fit, law, usl};
+use crate::scaling::{Estimate, Fit, Point, PureError, Ranged, fit, law, usl};
 use crate::scenario::Leads;
 
 /// The law has three parameters, so a prediction needs this many smaller teams.
@@ -67,6 +67,33 @@ struct LeastSquares {
     law: GuntherLaw,
     sigma_interval: Option<(f64, f64)>,
     kappa_interval: Option<(f64, f64)>,
+    statistics: FitStatistics,
+}
+
+/// What least squares say about a fit besides its parameters. The arrays hold lambda, sigma and kappa.
+#[derive(Clone, Copy)]
+pub struct FitStatistics {
+    pub standard_errors: [Option<f64>; 3],
+    pub is_at_bound: [bool; 3],
+    pub lambda_interval: Option<(f64, f64)>,
+    pub rss: f64,
+    pub df: usize,
+    pub aicc: Option<f64>,
+}
+
+impl FitStatistics {
+    /// A fit without a kappa has it at its bound of 0.
+    fn new(fitted: &Fit) -> FitStatistics {
+        let estimates: [Option<&Estimate>; 3] = std::array::from_fn(|index| fitted.estimates().get(index));
+        FitStatistics {
+            standard_errors: estimates.map(|estimate| estimate?.se),
+            is_at_bound: estimates.map(|estimate| estimate.is_none_or(|estimate| estimate.at_bound)),
+            lambda_interval: fitted.intervals()[0],
+            rss: fitted.rss,
+            df: fitted.df,
+            aicc: fitted.aicc,
+        }
+    }
 }
 
 impl LeastSquares {
@@ -78,6 +105,7 @@ impl LeastSquares {
             law: GuntherLaw { lambda: fitted.lambda(), sigma, kappa, leads },
             sigma_interval: intervals[1],
             kappa_interval: intervals[2],
+            statistics: FitStatistics::new(&fitted),
         })
     }
 
@@ -89,6 +117,7 @@ impl LeastSquares {
             law: GuntherLaw { lambda: fitted.lambda(), sigma: 1.0 - parallel_fraction, kappa: 0.0, leads },
             sigma_interval: fitted.intervals()[1].map(|(low, high)| (1.0 - high, 1.0 - low)),
             kappa_interval: Some((0.0, 0.0)),
+            statistics: FitStatistics::new(&fitted),
         })
     }
 }
@@ -193,6 +222,7 @@ pub struct GuntherFit {
     /// The team size at the maximum of the fit. It is set only if the fit is close, kappa is positive, and the largest
     /// team was seen to be slower than a smaller one.
     pub peak: Option<Ranged>,
+    pub statistics: FitStatistics,
 }
 
 impl GuntherFit {
@@ -240,7 +270,8 @@ impl GuntherFit {
 
         let sigma = GuntherParameter::new(law.sigma, fitted.sigma_interval, sigma_weight, noise);
         let kappa = GuntherParameter::new(law.kappa, fitted.kappa_interval, n * sigma_weight, noise);
-        Some(GuntherFit { law, sigma, kappa, error, is_surely_off: test.outcome == LawOutcome::Misses, peak: None })
+        let is_surely_off = test.outcome == LawOutcome::Misses;
+        Some(GuntherFit { law, sigma, kappa, error, is_surely_off, peak: None, statistics: fitted.statistics })
     }
 
     pub fn is_close(&self) -> bool {

@@ -29,7 +29,7 @@ use bounds::{CurveBounds, NEGLIGIBLE_SERIAL_SHARE};
 pub use bounds::{Bound, BoundKind, Limit};
 pub use causes::SigmaCause;
 pub use groups::LawGroup;
-pub use gunther::{GuntherFit, GuntherLaw, GuntherParameter, GuntherPrediction};
+pub use gunther::{FitStatistics, GuntherFit, GuntherLaw, GuntherParameter, GuntherPrediction};
 pub use ranking::CauseRanking;
 pub use team::JudgedTeam;
 
