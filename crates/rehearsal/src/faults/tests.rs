@@ -265,7 +265,7 @@ fn half_a_stream_beside_a_changed_count_is_in_doubt() {
     ] {
         let verdict =
             judge(FaultKind::Cut, &clean, true, &run(damaged("The kettle leaks at its"), 0, stdout), &|_| None);
-        assert!(verdict.symptoms.is_empty());
+        assert_eq!(verdict.symptoms, []);
         assert_eq!(verdict.doubtful_warning.is_some(), is_in_doubt, "{stdout}");
     }
 }
