@@ -127,6 +127,15 @@ fn fit_shows_no_rate_as_a_time() {
 }
 
 #[test]
+fn fit_takes_no_time_for_a_rate() {
+    for name in ["Tp_ms", "rp_ms", "op_ms", "par_ms"] {
+        let screen = run("fit", "t.csv", &format!("workers,{name}\n1,80\n2,42\n4,24\n8,15\n"), "").done();
+
+        assert!(screen.starts_with("Use 8 workers") && screen.contains("--kind time"), "{screen}");
+    }
+}
+
+#[test]
 fn fit_takes_the_time_that_falls_in_either_order_of_the_columns() {
     let falling_first = "1,100,1\n2,55,3\n4,30,2\n8,20,4\n";
     let falling_last = "1,1,100\n2,3,55\n4,2,30\n8,4,20\n";

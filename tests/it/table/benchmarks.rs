@@ -101,9 +101,9 @@ fn fit_warns_of_per_agent_rates_in_wide_table() {
 #[test]
 fn fit_csv_output_has_measurement_count_column_for_several_curves() {
     let rows = "a,1,10\na,2,6\na,4,4\nb,1,20\nb,2,13\nb,4,9\n";
-    for (repetitions, place) in [(1, 10), (2, 2)] {
+    for repetitions in [1, 2] {
         let csv = run("fit --format csv", "t.csv", &format!("system,n,time\n{}", rows.repeat(repetitions))).stdout;
-        let cells: Vec<&str> = csv.lines().map(|line| line.split(',').nth(place).unwrap()).collect();
+        let cells: Vec<&str> = csv.lines().map(|line| line.split(',').nth(2).unwrap()).collect();
         assert_eq!(cells[..2], ["measurements", repetitions.to_string().as_str()]);
     }
 }

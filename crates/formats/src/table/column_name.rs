@@ -186,8 +186,10 @@ impl ColumnName {
 
     /// Returns true if the name has a word of `list`, written as one word or as two.
     pub(super) fn has(&self, list: &str) -> bool {
-        // A single letter is never taken as half of a word.
-        let is_split_word = |pair: &[String]| pair.iter().all(|word| word.len() > 1) && is_in(&pair.concat(), list);
+        // Neither a single letter nor a unit of time is half of a word. `Tp_ms` is not the plural of `tpm`.
+        let is_split_word = |pair: &[String]| {
+            pair.iter().all(|word| word.len() > 1) && is_in(&pair.concat(), list) && !is_in(&pair[1], time_units())
+        };
         self.words.iter().any(|word| is_in(word, list)) || self.words.windows(2).any(is_split_word)
     }
 

@@ -26,8 +26,11 @@ pub(super) fn draw_examples(findings: &Findings) -> Result<Vec<(String, String)>
     let mut logs = Vec::new();
     for run in examples.iter().map(|&position| &findings.runs[position]) {
         // A deadlock stops the clock, but its unanswered call should not look short.
-        let shortest_s = if run.exit_code.is_none() { findings.clean_runs[run.clean].seconds } else { 0.0 };
-        logs.push((format!("The calls under {}", flag_value(run)), &run.log, run.seconds.max(shortest_s)));
+        let (shortest_s, ending) = match run.exit_code {
+            None => (findings.clean_runs[run.clean].seconds, ", cut off because the program did not end"),
+            Some(_) => (0.0, ""),
+        };
+        logs.push((format!("The calls under {}{ending}", flag_value(run)), &run.log, run.seconds.max(shortest_s)));
     }
     let clean = &findings.clean_runs[examples.first().map_or(0, |&first| findings.runs[first].clean)];
     logs.push(("The calls of the clean run".to_owned(), &clean.log, clean.seconds));
