@@ -80,7 +80,7 @@ fn example_profile_beats_no_change_for_assigned_tasks() {
         std::fs::copy(shipped, folder.path().join(file)).unwrap();
     }
 
-    run("calibrate alone.steps.jsonl.zst --method parametric -o mine.yaml");
+    run("calibrate alone.steps.jsonl.zst -o mine.yaml");
     let table = run("validate mine.yaml alone.steps.jsonl.zst teams.steps.jsonl.zst --format csv");
     let mut rows = table.lines().map(|line| line.replace(", ", " "));
     let header = rows.next().unwrap();
