@@ -413,6 +413,19 @@ fn times_are_divided_only_by_counts_of_work() {
 }
 
 #[test]
+fn row_with_a_remark_is_not_another_run_of_its_size() {
+    let speedup = |first_rows: &str| {
+        let fit = json("t.csv", &format!("threads,seconds\n{first_rows}\n2,50\n4,30\n8,20\n"), "");
+        fit["points"][1]["speedup"].as_f64().expect("a speedup")
+    };
+    for rows in ["1(Seq),80\n1,100", "1,100\n1 (no locks),80", "1 (baseline),100", "1 (cold),110\n1 (warm),90"] {
+        assert!((speedup(rows) - 2.0).abs() < 1e-9, "{rows}");
+    }
+    let (_, _, notes) = run("t.csv", "threads,seconds\n1(Seq),80\n1,100\n2,50\n4,30\n", "");
+    assert!(notes.contains("left out 1 row whose size also appears without a remark: line 2"), "{notes}");
+}
+
+#[test]
 fn predict_works_with_two_sizes() {
     // A tenth of the work is serial, so 90 workers take 10 s + 90 s / 90.
     let fit = |options: &str| {

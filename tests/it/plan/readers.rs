@@ -190,6 +190,11 @@ fn plan_errors_include_file_and_line() {
         ("t.csv", "id,time\na,5m\na,5m\n", "t.csv:3: duplicate id"),
         ("t.csv", "id,time\na,20\n", "t.csv:2: time: 20 has no unit"),
         ("t.csv", "x,y\n1,2\n", "t.csv:1: not a plan"),
+        (
+            "t.md",
+            "# Calls\n\n| id | start | latency_s |\n|-|-|-|\n| a | 10:00:02 | 3.1 |\n| b | 10:00:05 | 2.4 |\n",
+            "t.md:3: not a plan: the table looks like a log of calls",
+        ),
         ("t.jsonl", "{\"id\": 1}\n<<<<<<< HEAD\n", "t.jsonl:2: invalid JSON"),
         ("t.jsonl", "", "t.jsonl: the file is empty"),
         ("t.md", "- [x] a\n", "t.md: nothing left to do: 1 task finished; --all"),

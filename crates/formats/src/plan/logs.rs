@@ -1,7 +1,8 @@
 //! Refuses a log of calls or traces that is given as a plan. Its rows have ids and names, and so would pass for tasks.
 
-use crate::plan::draft::problem;
+use crate::plan::draft::{PlanSource, problem};
 use crate::plan::input::PlanInput;
+use crate::plan::markdown::Outline;
 use crate::plan::tree::{Tree, TreeField};
 use crate::plan::{fields, task_table};
 use crate::problem::{Problems, TimeUnit};
@@ -36,12 +37,7 @@ pub(super) fn refuse(input: &PlanInput<'_>) -> Result<(), Problems> {
         return Ok(());
     }
 
-    let mut columns = Vec::new();
-    for record in records {
-        add_columns(record, "", MAX_DEPTH, &mut columns);
-    }
-    let by_times = || calls_by_timestamps(records).or_else(|| calls_of_named_tasks(records));
-    let (row_kind, column) = match RowSubject::of(&columns).or_else(by_times) {
+    let (row_kind, column) = match subject_of(records) {
         None => return Ok(()),
         Some(RowSubject::Calls(column)) => ("calls", column),
         Some(RowSubject::Traces(column)) => ("traces", column),
@@ -50,6 +46,37 @@ pub(super) fn refuse(input: &PlanInput<'_>) -> Result<(), Problems> {
     let message = format!("{NOT_A_PLAN} {row_kind} (column {column:?})");
     let expected = "tasks, which a column depends_on marks as such; brooks sweep takes recordings";
     Err(Problems::one(problem(input.path, 0, message, expected)))
+}
+
+/// Fails if a Markdown file has only a table of logged calls, and no checklist.
+pub(super) fn refuse_markdown(file: &PlanSource) -> Result<(), Problems> {
+    let outline = Outline::new(&file.text);
+    let [table] = &outline.tables[..] else { return Ok(()) };
+    let [(line, header), rows @ ..] = &table[..] else { return Ok(()) };
+    let records: Vec<Tree> =
+        rows.iter().take(MAX_EXAMINED).map(|(line, cells)| Tree::row(header, *line, cells.clone())).collect();
+
+    // A plan may estimate tokens or quote latencies, but it does not give their time to the second.
+    let is_precise_moment =
+        |field: &TreeField| (is_start(field) || has_role(field, ColumnRole::End)) && is_precise_start(field, false);
+    let has_moments = records.iter().flat_map(Tree::fields).any(is_precise_moment);
+    let states_dependencies = records.iter().flat_map(Tree::fields).any(fields::states_dependency);
+    match subject_of(&records) {
+        Some(RowSubject::Calls(column)) if has_moments && !states_dependencies && outline.checkboxes.is_empty() => {
+            let message = format!("not a plan: the table looks like a log of calls (column {column:?})");
+            Err(Problems::one(problem(&file.path, *line, message, "that table saved as CSV, which brooks sweep takes")))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Returns what the records are, if they are a log.
+fn subject_of(records: &[Tree]) -> Option<RowSubject> {
+    let mut columns = Vec::new();
+    for record in records {
+        add_columns(record, "", MAX_DEPTH, &mut columns);
+    }
+    RowSubject::of(&columns).or_else(|| calls_by_timestamps(records)).or_else(|| calls_of_named_tasks(records))
 }
 
 /// Collects the keys of a record as column names, with dots between nested keys.

@@ -154,6 +154,9 @@ fn read_input(input: &PlanInput<'_>, options: ReadOptions) -> Result<Plan, Probl
     if format_row.is_none_or(FormatRow::is_any_table) {
         logs::refuse(input)?;
     }
+    if let Some(file) = input.markdown().filter(|_| options.tasks_at.is_none()) {
+        logs::refuse_markdown(file)?;
+    }
 
     let Some(format_row) = format_row else {
         let (line, message) = match &input.content {

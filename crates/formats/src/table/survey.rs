@@ -168,6 +168,11 @@ impl Survey {
         Some(if self.columns[column].name.is_failures() { share } else { 1.0 - share })
     }
 
+    /// Returns true if a remark follows the number in a cell, as in `1 (serial)`.
+    pub(super) fn has_remark(&self, row: usize, column: usize) -> bool {
+        matches!(self.table.cell(row, column), CellValue::Text(text) if length_before_remark(text) < text.len())
+    }
+
     /// Returns the text of a cell, or `?` if it is empty.
     pub(super) fn text(&self, row: usize, column: usize) -> String {
         self.table.cell(row, column).text().unwrap_or_else(|| "?".to_owned())

@@ -1,5 +1,7 @@
 //! Parses the rows of a table of measurements, and reports those that are invalid or left out.
 
+use std::collections::BTreeSet;
+
 use crate::problem::plural;
 use crate::problem::quantity::duration;
 use crate::table::benchmarks::jmh::JmhColumns;
@@ -68,6 +70,8 @@ struct RowTally {
     gaps: Vec<String>,
     /// The size of each row that is left out because that size is negative.
     negative_sizes: Vec<f64>,
+    /// A description of each row that is left out because a remark sets it apart from the others of its size.
+    variants: Vec<String>,
     with_unit: usize,
     without_unit: usize,
 }
@@ -111,6 +115,22 @@ impl CurveReader<'_> {
         self.cells[SIZE_CELLS][row].number().filter(|size| *size < 0.0 && size.fract() == 0.0)
     }
 
+    /// Returns the rows such as `1 (sequential)` whose curve also has that size without a remark. They measure another
+    /// program or setup, so they are not further runs of the size.
+    fn variant_rows(&self) -> BTreeSet<usize> {
+        let curves = &self.plan.curves;
+        let size = |row: usize| self.cells[SIZE_CELLS][row].number().map(f64::to_bits);
+        let mut variants = BTreeSet::new();
+        for rows in &curves.rows {
+            let (remarked, plain): (Vec<usize>, Vec<usize>) =
+                rows.iter().partition(|&&row| curves.survey.has_remark(row, curves.x));
+            let plain_sizes: BTreeSet<u64> = plain.into_iter().filter_map(size).collect();
+            variants
+                .extend(remarked.into_iter().filter(|&row| size(row).is_some_and(|size| plain_sizes.contains(&size))));
+        }
+        variants
+    }
+
     /// Parses every row. A row that is left out or reported gives `None`.
     ///
     /// A check passes which rows are marked as `failed`. They are not parsed, and any number of rows may lack a result.
@@ -121,6 +141,8 @@ impl CurveReader<'_> {
             (0..survey.table.rows()).filter(|&row| !self.has_gap(row) && self.negative_size(row).is_none());
         let has_enough_rows = failed.is_some() || usable_rows.count() >= ENOUGH_ROWS;
         let is_amount = survey.columns[self.plan.y].name.is_amount();
+
+        let variants = self.variant_rows();
 
         let mut tally = RowTally::default();
         let mut valid_rows = Vec::new();
@@ -139,6 +161,8 @@ impl CurveReader<'_> {
             let mut valid_row = None;
             if cell.is_nothing() {
                 tally.empty += 1;
+            } else if variants.contains(&row) {
+                tally.variants.push(self.describe_gap(row, line));
             } else if is_amount && is_zero(cell) {
                 tally.zero_amounts += 1;
             } else if is_leading_zero || (has_enough_rows && self.has_gap(row)) {
@@ -169,8 +193,15 @@ impl CurveReader<'_> {
 
     /// Reports a mixture of values with and without units, and adds notes on the rows that are left out.
     fn report_tally(&self, tally: &RowTally, import: &mut ImportContext) {
-        let RowTally { empty: empty_count, zero_amounts, ref gaps, ref negative_sizes, with_unit, without_unit } =
-            *tally;
+        let RowTally {
+            empty: empty_count,
+            zero_amounts,
+            ref gaps,
+            ref negative_sizes,
+            ref variants,
+            with_unit,
+            without_unit,
+        } = *tally;
         let y = self.y;
         if without_unit > 0 && with_unit > 0 {
             let message = format!("{with_unit} values have a unit of time and {without_unit} have no unit");
@@ -186,11 +217,15 @@ impl CurveReader<'_> {
         if !negative_sizes.is_empty() {
             import.leave_out(describe_negative_sizes(self.x, negative_sizes));
         }
-        if !gaps.is_empty() {
-            let count = plural(gaps.len(), "row");
-            let listed_gaps = gaps[..gaps.len().min(MAX_LISTED_GAPS)].join(", ");
-            let ellipsis = if gaps.len() > MAX_LISTED_GAPS { ", .." } else { "" };
-            import.leave_out(format!("left out {count} without a size or a result: {listed_gaps}{ellipsis}"));
+        for (rows, reason) in
+            [(gaps, "without a size or a result"), (variants, "whose size also appears without a remark")]
+        {
+            if !rows.is_empty() {
+                let count = plural(rows.len(), "row");
+                let listed = rows[..rows.len().min(MAX_LISTED_GAPS)].join(", ");
+                let ellipsis = if rows.len() > MAX_LISTED_GAPS { ", .." } else { "" };
+                import.leave_out(format!("left out {count} {reason}: {listed}{ellipsis}"));
+            }
         }
     }
 
