@@ -119,6 +119,24 @@ fn replay_names_duplicated_work_alike_in_text_and_page() {
 }
 
 #[test]
+fn page_of_a_replay_says_what_was_estimated() {
+    let mut log = "timestamp,worker,item,latency_s,output_tokens\n".to_owned();
+    for worker in 0..2 {
+        let mut end = 0.0;
+        for (item, seconds) in [2.7, 3.6, 4.2, 2.4, 5.8, 3.3].into_iter().cycle().skip(worker).take(12).enumerate() {
+            end += seconds;
+            log += &format!("2027-01-05T10:00:{:02},w{worker},{worker}-{item},{seconds},50\n", end as u32);
+        }
+    }
+    let folder = project(&[("log.csv", &log)]);
+    brooks("replay log.csv --html run.html").within(&folder).run().done();
+    let page = std::fs::read_to_string(folder.path().join("run.html")).unwrap();
+
+    assert!(page.contains("Estimated: the exact start of") && page.contains("end=timestamp"), "{page}");
+    assert!(!page.contains("start from"), "{page}");
+}
+
+#[test]
 fn long_pause_in_a_log_does_not_hide_the_work() {
     let log = "run,agent,start,end,output_tokens\nr,first,0,60,900\nr,second,36000,36060,900\n";
     let screen = brooks("replay log.csv").within(project(&[("log.csv", log)]).path()).run().done();

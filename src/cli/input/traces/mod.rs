@@ -79,12 +79,12 @@ pub(in crate::cli) fn read_for_replay(
 
 /// Prints how a replayed log was read. The screen itself counts the spans, and says if nothing ties the calls into
 /// requests, so the notes on that are only recorded.
-pub(in crate::cli) fn print_outcome_of_replay(console: &Console, mut outcome: ImportOutcome) {
+pub(in crate::cli) fn print_outcome_of_replay(console: &Console, outcome: &mut ImportOutcome) {
     withhold_notes_on_missing_ids(console, &outcome.summary, &mut outcome.notes);
     if console.format == Format::Table && !console.verbose {
         console.record(outcome.notes.extract_if(.., |note| note.code() == "span-counts"));
     }
-    print_outcome_briefly(console, &mut outcome);
+    print_outcome_briefly(console, outcome);
 }
 
 /// Like [`print_outcome`], but takes the draft out of `outcome` and passes it to [`print_draft`].

@@ -1,6 +1,8 @@
 //! Replays a recording exactly. Screens and pictures show a worker pool as one job, while JSON, CSV and exported traces
 //! keep the runs that the log was imported as.
 
+use std::path::Path;
+
 use crate::cli::args::{DecimalChoice, TraceArgs};
 use crate::cli::claim::traces::NewTraces;
 use crate::cli::claim::{Output, claim};
@@ -14,6 +16,8 @@ use crate::cli::terminal::console::{CommandResult, Console, Failure, command, sh
 use crate::prediction::what_if::{Purpose, RecordingKind};
 use crate::record::Log;
 use crate::report::diagrams::timeline::{Heading, Timeline};
+use crate::report::document::Document;
+use crate::report::recordings::read_summary::ImportBlock;
 use crate::report::recordings::replay::{ReplayReport, log_timeline};
 use crate::report::wording::terms::Terms;
 use crate::trace::Trace;
@@ -30,13 +34,13 @@ struct LoggedReplay {
 /// Replays each recorded run exactly, prints the report, and writes the requested files.
 pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
     let export_format = args.trace_out.as_deref().map(TraceFormat::from_path).transpose()?;
-    let Replayed { mut imported, pool, outcome } = replay_with_lone_durations(console, args)?;
+    let Replayed { mut imported, pool, mut outcome } = replay_with_lone_durations(console, args)?;
     if let (Some(run), Some(path)) = (&imported.only_run, &args.trace_out) {
         let mut new = NewTraces::default();
         new.add(&run.trace);
         claim(path, Output::Trace(&new))?;
     }
-    traces::print_outcome_of_replay(console, outcome);
+    traces::print_outcome_of_replay(console, &mut outcome);
 
     // Ranking the roles of a workflow takes further simulations, so it is done only for output that people read.
     if pool.is_none() && (console.is_prose() || args.page.html.is_some()) {
@@ -50,13 +54,23 @@ pub(super) fn replay(console: &Console, args: &ReplayArgs) -> CommandResult {
     }
     if let Some(path) = &args.page.html {
         let picture = shown.only_run.as_ref().map(|run| draw_timeline(run, Timeline::to_html));
-        console.write_html(path, shown.report.to_page(picture, &command()))?;
+        write_page(console, path, shown.report.to_page(picture, &command()), &outcome)?;
     }
     if let (Some(run), Some(path), Some(format)) = (&imported.only_run, &args.trace_out, &export_format) {
         console.write(path, format.write_recorded(&run.trace, &run.log).as_bytes())?;
     }
 
     console.emit_with_footer(if console.is_prose() { &shown.report } else { &imported.report }, None, None)
+}
+
+/// Writes a page that ends as the terminal begins: with the reading of the log, and the notes that add to it.
+fn write_page(console: &Console, path: &Path, mut page: Document, outcome: &ImportOutcome) -> CommandResult {
+    let reading = ImportBlock { summary: &outcome.summary, notes: &outcome.notes, name: None, mapping_hint: None };
+    let mut notes = console.notes();
+    notes.retain(|note| !reading.replaces(note));
+
+    page.heading("How the log was read").verbatim(reading.text(console.verbose));
+    console.write(path, page.notes(&notes).to_html().as_bytes())
 }
 
 struct Replayed {
