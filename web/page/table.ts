@@ -7,15 +7,24 @@ const LONGEST_FIGURE = 14;
 
 const isMarked = (text: string) => text.endsWith(' *');
 
+/** Splits a figure such as `6m 35s *` or `* 4`, so that a copy of the table leaves out its sign. */
+function signed(text: string): (Node | string)[] | undefined {
+  const [, before, figure, after] = /^(\* *)?(.*?\d.*?)( [*+!$?])?$/.exec(text) ?? [];
+  const sign = (mark?: string) => (mark ? make('span', { className: 'sign' }, mark) : '');
+  return figure && (before || after) ? [sign(before), figure, sign(after)] : undefined;
+}
+
 /** Draws a table. Columns such as `error_rate 10 %: time` share a heading for the part before the colon. */
-export function drawTable({ columns, rows }: Table): HTMLElement {
+export function drawTable({ columns, rows }: Table, content = (text: string): (Node | string)[] => [text]): HTMLElement {
   const groups = columns.map(({ title }) => title.slice(0, Math.max(0, title.lastIndexOf(': '))));
   const titles = columns.map(({ title }, index) => (groups[index] ? title.slice(groups[index].length + 2) : title));
   const advisedGroup = groups[rows.find((row) => row.some(isMarked))?.findIndex(isMarked) ?? -1];
 
   const cells = (tag: 'th' | 'td', texts: string[]) =>
     texts.map((text, index) => {
-      const cell = make(text ? tag : 'td', { className: columns[index]?.numeric ? 'number' : '' }, text);
+      const isNumeric = columns[index]?.numeric;
+      const cell = make(text ? tag : 'td', { className: isNumeric ? 'number' : '' });
+      cell.append(...(tag === 'th' ? [text] : (signed(text) ?? content(text))));
       cell.classList.toggle('words', text.length > LONGEST_FIGURE);
       return cell;
     });

@@ -88,7 +88,7 @@ impl DroppedJob {
             files.retain(|file| file.path.split('/').next() == Some(&root));
             Logs { traces, notes, .. } = Logs::read(files)?;
             let text = format!(
-                "Only {root} is swept. {} will count once you add a plan. To sweep several logs together, drop their folder.",
+                "Only {root} is swept, without {}. To sweep several logs together, drop their folder.",
                 listed(&earlier_roots)
             );
             notes.push(Note::warning("one-input", text));

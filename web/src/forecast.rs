@@ -53,8 +53,17 @@ fn answer_for_plan_or_logs(question: &ForecastQuestion, files: Vec<SourceFile>) 
         return DroppedJob::from_logs(logs, files)?.answer(question);
     };
 
+    let mut unused: Vec<String> = logs.other_files.iter().map(|file| file.path.clone()).collect();
+    let (swept, others): (Vec<_>, Vec<_>) = files.into_iter().filter(|file| file.path != plan.path).partition(|file| {
+        !unused.contains(&file.path) && question.swept.iter().any(|root| file.path.split('/').next() == Some(root))
+    });
+    if !swept.is_empty() {
+        logs = Logs::read(others)?;
+        unused.extend(swept.into_iter().map(|file| file.path));
+    }
+
     let mut answer = plan_answer(question, &plan, &logs)?;
-    answer["unused"] = logs.other_files.iter().map(|file| file.path.as_str()).collect();
+    answer["unused"] = unused.into();
     Ok(answer)
 }
 

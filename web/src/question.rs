@@ -87,6 +87,9 @@ pub(crate) struct RaceSide {
 pub(crate) struct ForecastQuestion {
     /// Path and length of each file that follows the question.
     pub(crate) files: Vec<(String, usize)>,
+    /// The dropped files and folders that have had a sweep of their own. A plan does not learn from them.
+    #[serde(default)]
+    pub(crate) swept: Vec<String>,
     /// Options of `brooks forecast` by name, without the dashes.
     #[serde(default)]
     pub(crate) options: BTreeMap<String, String>,

@@ -95,17 +95,35 @@ test('journey: a dropped plan gets the forecast of the CLI, and stays in the bro
   assert.deepEqual(faults, []);
 });
 
-test('a dropped log is simulated with other teams, and then calibrates a plan', async () => {
+test('a dropped log is simulated with other teams, and calibrates a later plan only on request', async () => {
   const { page, faults } = await open(browser, `${server.address}#view=forecast`);
   await drop(page, 'session');
   assert.equal(await text(page, 'command'), 'brooks sweep session');
   await assertSameAsSweep(page);
   assert(await page.locator('#graph svg').isVisible());
   await drop(page, 'my plan.md');
+  assert.equal(await text(page, 'command'), "brooks forecast 'my plan.md'");
+  assert.match(await text(page, 'warnings'), /^Left out, as this answer does not need them: session/);
+  await assertSameAsCli(page);
+
+  await use(page, 'session');
   assert.match(await text(page, 'command'), /--sessions session$/);
   assert.match(await text(page, 'warnings'), /^The agent's speed and cost come from session\./);
   await assertSameAsCli(page);
   assert.deepEqual(faults, []);
+});
+
+test('a copied table has no sign in its figures', async () => {
+  const { page } = await open(browser, `${server.address}#view=forecast`);
+  await drop(page, 'my plan.md');
+  const table = page.locator('table:has(.advised)').first();
+  const copied = await table.evaluate((element) => {
+    getSelection().selectAllChildren(element);
+    return getSelection().toString();
+  });
+  assert.match(await table.textContent(), /\*/);
+  assert.match(copied, /\d/);
+  assert.doesNotMatch(copied, /\*/);
 });
 
 test('a dropped folder opens in the page that is read from disk', async () => {
@@ -271,7 +289,7 @@ test('of two logs, the last one is swept, and the page says so', async () => {
   }
   assert.equal(await text(page, 'question'), 'The answer for pool.csv');
   assert.equal(await text(page, 'command'), 'brooks sweep pool.csv');
-  assert.match(await text(page, 'warnings'), /Only pool\.csv is swept\. run\.jsonl will count once you add a plan/);
+  assert.match(await text(page, 'warnings'), /Only pool\.csv is swept, without run\.jsonl/);
   await assertSameAsSweep(page);
   assert.doesNotMatch(await text(page, 'screen-notes'), /columns matched/);
   await screenshot(page, 'two-logs');

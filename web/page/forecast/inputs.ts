@@ -14,6 +14,8 @@ export class Inputs {
   private blamed = new Map<string, string>();
   /** The error of each root that is set aside, so that it does not spoil the answer for the others. */
   private readonly refused = new Map<string, string>();
+  /** The roots that have had a sweep of their own. Such a log describes the agent of a plan only if the user asks. */
+  readonly swept = new Set<string>();
 
   get roots(): string[] {
     return [...new Set(this.files.map(({ path }) => rootOf(path)))];
@@ -47,7 +49,10 @@ export class Inputs {
     }
     this.blamed.clear();
     this.newest = [...new Set(added.map(({ path }) => rootOf(path)))];
-    for (const root of this.newest) this.refused.delete(root);
+    for (const root of this.newest) {
+      this.refused.delete(root);
+      this.swept.delete(root);
+    }
   }
 
   /** Makes a file or folder the newest. */
@@ -62,6 +67,7 @@ export class Inputs {
     this.newest = this.newest.filter((other) => other !== root);
     this.blamed.delete(root);
     this.refused.delete(root);
+    this.swept.delete(root);
   }
 
   accept(): void {

@@ -140,7 +140,7 @@ export class ForecastView implements View {
     const files = parts.map(({ path, bytes }): [string, number] => [path, bytes.length]);
     const contents = parts.map(({ bytes }) => bytes);
     void this.session.run(async (isCurrent) => {
-      const question = { ask: 'forecast', files, options, ...this.tried, is_narrow: phone.matches } as const;
+      const question = { ask: 'forecast', files, swept: [...this.inputs.swept], options, ...this.tried, is_narrow: phone.matches } as const;
       const answer = await askWithProgress<Forecast | SweptFiles>(this.session.simulator, question, contents, isCurrent);
       if (!answer || !isCurrent()) return;
       if (answer.errors && this.inputs.reject(answer.errors)) return this.refresh();
@@ -152,6 +152,7 @@ export class ForecastView implements View {
       if (answer.errors) return this.showMistakes(answer.errors, parts);
 
       this.inputs.accept();
+      if (swept) this.inputs.swept.add(swept.input);
       this.showFiles(answer.unused);
       if (answer.plan === null) this.showSweep(answer, parts.find(({ path }) => path === answer.input));
       else this.showPlan(answer, parts.find(({ path }) => path === answer.plan)!);

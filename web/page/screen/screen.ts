@@ -44,11 +44,8 @@ function drawBlock(block: Block, options: Options): HTMLElement[] {
     }
     case 'labelled':
       return [make('dl', {}, ...block.lines.flatMap(([label, text]) => [...(label ? [make('dt', {}, label)] : []), make('dd', {}, ...words(text))]))];
-    case 'table': {
-      const table = drawTable(block.table);
-      for (const cell of table.querySelectorAll('td')) cell.replaceChildren(...words(cell.textContent));
-      return [make('p', {}, ...words(block.caption)), scroller(block.caption || 'Results', table)];
-    }
+    case 'table':
+      return [make('p', {}, ...words(block.caption)), scroller(block.caption || 'Results', drawTable(block.table, words))];
   }
 }
 

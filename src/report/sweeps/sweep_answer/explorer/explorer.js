@@ -24,6 +24,8 @@ const EDGE = 1000;
 /** The pixels between two labels in the margin, and the width of one of their characters. */
 const LABEL_GAP = 17;
 const CHARACTER = 7;
+/** The pixels by which the shading of a missed limit extends beyond its last point. */
+const STRIP_MARGIN = 8;
 /** A control with more options is a list. */
 const MOST_BUTTONS = 6;
 const FEW_TILES = 12;
@@ -330,15 +332,21 @@ function drawCurve(plot, curve) {
     isChosen && svg('path', { class: 'interval', d: pathThrough(plot, outline) }), line, marks);
 }
 
-/** Shades the steps at which the chosen curve misses a limit. A strip reaches halfway to the neighbouring steps. */
+/** Shades the steps at which the chosen curve misses a limit. The gap between two steps is shaded only if both miss it. */
 function drawMisses(/** @type {Plot} */ { left, right, top, bottom, steps }) {
-  const places = steps.filter((_, step) => hasStep(step));
-  return chosenCurve().misses.map(([step, kind]) => {
+  const shown = [...steps.keys()].filter(hasStep);
+  const { misses } = chosenCurve();
+  return misses.map(([step, kind]) => {
     const x = item(steps, step);
-    const before = places.findLast((place) => place < x);
-    const after = places.find((place) => place > x);
-    const from = before === undefined ? left : (before + x) / 2;
-    const to = after === undefined ? right + 8 : (x + after) / 2;
+    /** @type {(neighbour: number) => number} */
+    const reach = (neighbour) => {
+      const half = Math.abs(item(steps, neighbour) - x) / 2;
+      return misses.some(([other, otherKind]) => other === neighbour && otherKind === kind) ? half : Math.min(half, STRIP_MARGIN);
+    };
+    const before = shown.findLast((other) => other < step);
+    const after = shown.find((other) => other > step);
+    const from = before === undefined ? left : x - reach(before);
+    const to = after === undefined ? right + STRIP_MARGIN : x + reach(after);
     return svg('path', { class: kind, d: `M${from} ${top}H${to}V${bottom}H${from}z` });
   });
 }
