@@ -1,4 +1,5 @@
 import signal
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -21,6 +22,12 @@ def recorder(tmp_path: Path) -> Iterator[Recorder]:
     with ModelServer() as server:
         yield Recorder(tmp_path, server)
         server.shutdown()
+
+
+@pytest.fixture
+def short_folder() -> Iterator[Path]:
+    with tempfile.TemporaryDirectory() as name:
+        yield Path(name)
 
 
 @pytest.fixture(scope="session")

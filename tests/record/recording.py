@@ -86,6 +86,13 @@ class Recorder:
         (self.folder / "job.mjs").write_text(NODE_PRELUDE + textwrap.dedent(source))
         return ["node", "job.mjs"]
 
+    def typescript(self, source: str, temporary: Path) -> str:
+        """Writes a program for tsx, and returns its name. tsx needs a temporary folder with room for a socket's name."""
+        self.node(source)
+        self.temporary = temporary
+        self.environment["TMPDIR"] = str(temporary)
+        return (self.folder / "job.mjs").rename(self.folder / "job.mts").name
+
     def start(self, command: list[str], flags: Sequence[str] = ()) -> subprocess.Popen[str]:
         """Starts brooks in a process group of its own, as a shell does."""
         return subprocess.Popen(

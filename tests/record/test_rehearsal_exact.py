@@ -359,3 +359,11 @@ def test_check_calls_an_unchanged_rehearsal_identical(rehearser):
         code, output = run_brooks(rehearser, "check", "--format", "json")
         sizes = json.JSONDecoder().raw_decode(output)[0]["scenarios"][0]["series"]["sizes"]
         assert code == expected_code and "identical" not in {size["verdict"] for size in sizes}, output
+
+
+@pytest.mark.parametrize("runner", [["node_modules/.bin/tsx"], ["node", "--import", "tsx"]], ids=["command", "import"])
+def test_typescript_under_tsx_is_exact(rehearser, short_folder, runner):
+    command = recorded(rehearser, [*runner, rehearser.typescript(NODE_CLIENT + "enum Unused { Value }", short_folder)])
+    first, second = (rehearser.rehearse(command, sizes="3") for _ in range(2))
+
+    assert figures(first) == figures(second) and span(first) > 295

@@ -58,6 +58,19 @@ def test_node_worker_is_one_step_before_and_after_its_first_await(recorder):
     assert steps(recorder.run_cleanly(recorder.node(source))) == [("work", 6), ("merge", 1)]
 
 
+def test_lines_of_typescript_tell_steps_apart(recorder, short_folder):
+    source = """
+        async function ask(model: string) { await (await fetch(CHAT, post(model, {}))).text(); }
+        await ask("m");
+        await ask("m");
+    """
+    name = recorder.typescript(source, short_folder)
+    last = len((recorder.folder / name).read_text().splitlines())
+
+    result = recorder.run_cleanly(["node_modules/.bin/tsx", name])
+    assert steps(result) == [(f"job.mts:{last - 1}", 1), (f"job.mts:{last}", 1)]
+
+
 def test_system_prompts_and_tools_tell_the_steps_of_one_line_apart(rehearser):
     requests = [
         ["You are critic 1. Improve the plan.", "ask_1"],

@@ -1,6 +1,8 @@
 // Finds the frames of the program's own code that lead to a call. call_paths.py does the same for Python.
 "use strict";
 
+const { findSourceMap } = require("node:module");
+
 const MAX_FRAMES = 20;
 // The frames of libraries count towards this.
 const STACK_LIMIT = 100;
@@ -40,7 +42,10 @@ function isOwn(site) {
  */
 function frameOf(site) {
   const file = site.getFileName().replace(/.*[\\/]|\?.*/g, "");
-  return [file, site.getFunctionName() || "<anonymous>", site.getLineNumber() ?? 0];
+  const line = site.getLineNumber() ?? 0;
+  // tsx compiles a file to a single line.
+  const origin = findSourceMap(site.getFileName())?.findOrigin(line, site.getColumnNumber() ?? 0);
+  return [file, site.getFunctionName() || "<anonymous>", origin && "lineNumber" in origin ? origin.lineNumber : line];
 }
 
 /** Returns the frames, innermost first. */

@@ -4,10 +4,10 @@
 
 const SHELLS: &str = "sh bash dash zsh";
 /// Besides the versions of `python`, these run on Python or Node.
-const HOOKED: &str = "node nodejs npm npx pytest mypy";
+const HOOKED: &str = "node nodejs npm npx ts-node tsx pytest mypy";
 /// The results of these do not depend on the time. Their real time counts, so that includes `sleep`.
 const TIMELESS: &str = ": [ ag awk base64 basename cargo cat cc cd chmod clang cmp column comm cp cut df diff dirname done \
-    du echo egrep exit export false fi file find for g++ gcc getconf git grep gzip head hostname id jq ld ldconfig ln ls \
+    du echo egrep esbuild exit export false fi file find for g++ gcc getconf git grep gzip head hostname id jq ld ldconfig ln ls \
     lsb_release lscpu md5sum mkdir mkfifo mktemp mv nl nproc objdump od pandoc paste patch pdftotext printenv printf pwd \
     readlink realpath rg rm rmdir ruff rustc sed seq set sha256sum sleep sort split tac tail tar tee test touch tr trap \
     tree true uname uniq unzip wait wc which whoami zip }";

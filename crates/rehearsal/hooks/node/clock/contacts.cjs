@@ -17,6 +17,9 @@ const NATIVE_CLOCK = /sqlite|duckdb|libsql/i;
 // brooks ends the run long before this.
 const UNTIL_STOPPED_MS = 60_000;
 
+// The processes of tsx talk to each other here, in the temporary folder of the run.
+const OWN_SOCKETS = `${process.env.TMPDIR}/tsx-`;
+
 const reported = new Set();
 
 /** @param {string | { library: string }} contact */
@@ -44,13 +47,19 @@ function reportConnection() {
   if (STOPS_AT_CONTACT) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, UNTIL_STOPPED_MS);
 }
 
+/** @param {any} address a path, a port or an object of options */
+function isOwnSocket(address) {
+  const path = typeof address === "string" ? address : address?.path;
+  return typeof path === "string" && path.startsWith(OWN_SOCKETS);
+}
+
 function watchSockets() {
   wrap(Socket.prototype, "connect", (call, args, socket) => {
     // `net.connect` passes its arguments as one array.
     const [first, second] = args.flat();
     const { host, port } = typeof first === "object" && first !== null ? first : { host: second, port: first };
     const ownPort = host === "127.0.0.1" ? Number(port) : undefined;
-    if (ownPort !== STAND_IN_PORT) {
+    if (ownPort !== STAND_IN_PORT && !isOwnSocket(first)) {
       if (ownPort !== REFUSING_PORT) reportConnection();
       socket.once("close", holdRealTime());
     }
@@ -58,8 +67,10 @@ function watchSockets() {
   });
 
   wrap(Server.prototype, "listen", (call, args, server) => {
-    reportContact("server");
-    server.once("close", holdRealTime());
+    if (!isOwnSocket(args[0])) {
+      reportContact("server");
+      server.once("close", holdRealTime());
+    }
     return call(...args);
   });
   require("node:diagnostics_channel").subscribe("udp.socket", () => reportContact("server"));

@@ -16,6 +16,9 @@ use crate::clock::{Contact, Obstacle, Setup};
 /// Programs without hooks that may wait for their input beside the program, as in `python job.py | tee log`.
 const FILTERS: [&str; 5] = ["cat", "grep", "sed", "tail", "tee"];
 
+/// The compiler of tsx stays until the program ends. The timers of its runtime do no work for the program.
+const COMPILER: &str = "esbuild";
+
 impl From<ProcError> for Obstacle {
     /// Most errors mean that a thread has just ended.
     fn from(error: ProcError) -> Obstacle {
@@ -73,12 +76,13 @@ impl<'a> Survey<'a> {
             return Err(Obstacle::Computing);
         }
         self.check_threads_that_ran()?;
-        let mut unknown = self.unhooked_process(board, contacts)?.map(Obstacle::Unhooked);
+        let mut compilers = Vec::new();
+        let mut unknown = self.unhooked_process(board, contacts, &mut compilers)?.map(Obstacle::Unhooked);
         let calls = sockets::settled_connections(self.setup.stand_in_port)
             .map_err(|_| Obstacle::Hidden)?
             .ok_or(Obstacle::Computing)?;
 
-        let waits = Waits { board, calls: &calls, has_server: contacts.has_server };
+        let waits = Waits { board, calls: &calls, compilers: &compilers, has_server: contacts.has_server };
         let mut timers = Vec::new();
         for (&process_id, process) in &mut self.threads.processes {
             let count = process.threads.len();
@@ -133,8 +137,13 @@ impl<'a> Survey<'a> {
     }
 
     /// Returns the name of a process without hooks, unless it is a filter or has launched one with hooks, as `sh` and
-    /// `uv` do.
-    fn unhooked_process(&self, board: &Board, contacts: &mut Contacts) -> Result<Option<String>, Obstacle> {
+    /// `uv` do. Compilers are collected instead.
+    fn unhooked_process(
+        &self,
+        board: &Board,
+        contacts: &mut Contacts,
+        compilers: &mut Vec<u32>,
+    ) -> Result<Option<String>, Obstacle> {
         let threads = &self.threads;
         let hooked: BTreeSet<u32> = threads.processes.keys().copied().filter(|&id| board.has_hooks(id)).collect();
         let mut found = None;
@@ -152,6 +161,8 @@ impl<'a> Survey<'a> {
             let is_launcher = threads.descendants(id).iter().any(|descendant| hooked.contains(descendant));
             if name == "timeout" {
                 contacts.note(Contact::Command(name));
+            } else if name == COMPILER {
+                compilers.push(id);
             } else if !is_launcher && !FILTERS.contains(&name.as_str()) {
                 // A shell comes before the command that it waits for.
                 found = Some(name);

@@ -50,6 +50,8 @@ pub(super) struct Waits<'a> {
     pub(super) board: &'a Board,
     /// The inodes of the connections to the stand-in.
     pub(super) calls: &'a BTreeSet<u64>,
+    /// The processes whose timeouts do not count.
+    pub(super) compilers: &'a [u32],
     /// Until the program connects to a server, the other end of each Unix socket is in the program too.
     pub(super) has_server: bool,
 }
@@ -67,6 +69,7 @@ impl Waits<'_> {
             // The timers of Node's hook stay out of the event loop, so a timeout there belongs to some other timer.
             (Call::Epoll, Slot::Until(time)) if is_endless_epoll => return Ok(Wait::Until(time)),
             (Call::Epoll, Slot::Housekeeping) | (Call::Child, _) => true,
+            (Call::Futex | Call::Epoll, _) if self.compilers.contains(&process) => true,
             (Call::Futex, _) => timeout == 0,
             (Call::Read, _) => self.are_internal(process, &[descriptor])?,
             (Call::Epoll, _) if is_endless_epoll => {
