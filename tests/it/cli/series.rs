@@ -539,3 +539,22 @@ fn columns_of_a_series_are_unique() {
         assert_eq!(header.iter().collect::<std::collections::BTreeSet<_>>().len(), header.len(), "{header:?}");
     }
 }
+
+#[test]
+fn borrowed_replies_of_one_size_are_a_share_of_its_own() {
+    let mut larger = with(pool(4, 99), "rehearsed", "exact");
+    larger[0]["rehearsed"] = "borrowed".into();
+    let folder = recorded(&[with(pool(2, 99), "rehearsed", "exact"), larger]);
+
+    let screen = run(&folder, "sweep run.jsonl").done();
+    assert!(screen.contains("1 of 24 replies was borrowed from other recorded calls at size 4."), "{screen}");
+}
+
+#[test]
+fn size_that_waited_long_for_a_core_is_doubted() {
+    let rehearsed = |size, seconds: f64| with(with(pool(size, 99), "rehearsed", "exact"), "queued_s", seconds);
+    let answer = sweep(&recorded(&[rehearsed(1, 4.0), rehearsed(2, 5.0)]), "");
+
+    let text = doubt(&answer, "busy_machine")["text"].as_str().unwrap();
+    assert!(text.contains("at size 2: a run waited up to 5.0 s"), "{text}");
+}

@@ -254,6 +254,16 @@ fn describe_doubt(sweep: &SeriesSweep, doubt: &SeriesDoubt) -> (&'static str, St
             );
             ("lost_calls", text)
         }
+        SeriesDoubt::BusyMachine { sizes, seconds } => {
+            let text = format!(
+                "The machine was busy, so the time is too long at {} {}: a run waited up to {} for a core. Rehearse \
+                 again when it is idle.",
+                if sizes.len() == 1 { "size" } else { "sizes" },
+                list_sizes(sizes),
+                number::seconds(*seconds)
+            );
+            ("busy_machine", text)
+        }
         SeriesDoubt::UnequalWork { fewest, most } => {
             let [fewest, most] = [fewest, most].map(|calls| number::plain(*calls));
             let text = format!("The sizes made {fewest} to {most} calls, so their times may not be for the same work.");

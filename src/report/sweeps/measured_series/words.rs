@@ -210,7 +210,7 @@ fn assumed_answers(answer: &SeriesAnswer) -> Option<String> {
 fn borrowed_replies(answer: &SeriesAnswer) -> Option<String> {
     let sizes: Vec<&MeasuredSize> = measured_sizes(answer).collect();
     let borrowed: u64 = sizes.iter().map(|size| size.replies.borrowed).sum();
-    let total: u64 = sizes.iter().map(|size| size.replies.total()).sum();
+    let mut total: u64 = sizes.iter().map(|size| size.replies.total()).sum();
     let most: &MeasuredSize = sizes.iter().max_by_key(|size| size.replies.borrowed)?;
     if borrowed == 0 {
         return None;
@@ -218,7 +218,10 @@ fn borrowed_replies(answer: &SeriesAnswer) -> Option<String> {
 
     let place = match sizes.iter().filter(|size| size.replies.borrowed > 0).count() {
         _ if sizes.len() == 1 || answer.curves.len() > 1 => String::new(),
-        1 => format!(", at size {}", most.size),
+        1 => {
+            total = most.replies.total();
+            format!(" at size {}", most.size)
+        }
         _ => format!(", {} of them at size {}", number::count(most.replies.borrowed), most.size),
     };
     let verb = if borrowed == 1 { "was" } else { "were" };

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::engine::Time;
 use crate::engine::math::pow;
 use crate::experiment::program_steps::{ProgramSteps, StepGrowth};
 use crate::problem::{Note, Problem, Problems, one_line};
@@ -23,6 +24,9 @@ const SIMILAR_CALLS: f64 = 1.25;
 const SHARE_OF_NOISE: f64 = 0.5;
 /// A size with failed attempts has lost calls if it made less than this share of the most successful calls.
 const MIN_SHARE_OF_CALLS: f64 = 0.95;
+/// A busy machine has distorted a size if its runs waited for a core for this long, and for this share of their time.
+const BUSY_SECONDS: f64 = 3.0;
+const BUSY_SHARE: f64 = 0.25;
 /// The status of a call that a rate limit has refused.
 const RATE_LIMITED: &str = "429";
 /// The position of the output tokens in `Bill::parts`.
@@ -75,6 +79,8 @@ pub struct MeasuredSize {
     pub clock: Option<ClockKind>,
     /// True if all runs are exact rehearsals, whose span does not depend on the machine.
     pub is_exact: bool,
+    /// The mean time that rehearsed runs have waited for a core, which is part of their time unless they are exact.
+    pub queued_seconds: f64,
     /// True if a rehearsed program has given up a call that the rate limit refused.
     has_abandoned_calls: bool,
     /// The part of the mean cost that output tokens caused.
@@ -108,6 +114,8 @@ impl MeasuredSize {
         let launch = at_size.runs[0].header.launch();
         let clock = clock_of(&at_size.runs[0]);
         let calls = at_size.runs.iter().flat_map(|run| &run.steps);
+        let launches = at_size.runs.iter().map(|run| run.header.launch());
+        let waits = launches.flat_map(|launch| [launch.queued(), launch.queued_outside_calls()]);
         MeasuredSize {
             size: at_size.size,
             figures,
@@ -117,6 +125,7 @@ impl MeasuredSize {
             cost_range: cost.map(|_| range(costs.iter().flatten().copied())),
             clock: at_size.runs.iter().all(|run| clock_of(run) == clock).then_some(clock),
             is_exact: at_size.runs.iter().all(|run| run.header.launch().is_exact),
+            queued_seconds: waits.flatten().map(Time::as_secs).sum::<f64>() / count,
             has_abandoned_calls: launch.rehearsed.is_some() && at_size.runs.iter().any(has_abandoned_call),
             output_cost,
             largest_input: calls.filter_map(|call| call.usage.input).max().unwrap_or(0),
@@ -132,6 +141,10 @@ impl MeasuredSize {
     /// Returns true for a rehearsed size that holds only if its agents answer as the recorded ones did.
     pub fn assumes_recorded_answers(&self) -> bool {
         self.recorded_size() != Some(self.size) && self.replies.exact < self.replies.total()
+    }
+
+    pub(super) fn was_held_up(&self) -> bool {
+        self.queued_seconds > BUSY_SECONDS.max(BUSY_SHARE * self.figures.seconds())
     }
 
     /// Returns the requests and the tokens of the busiest minute of any run.

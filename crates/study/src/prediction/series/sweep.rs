@@ -49,6 +49,8 @@ pub enum SeriesDoubt {
     CloseSizes,
     /// These sizes have lost calls to failures, so their times are too short.
     LostCalls(Vec<u32>),
+    /// These sizes waited for a core for much of their time, one of them for `seconds`.
+    BusyMachine { sizes: Vec<u32>, seconds: f64 },
     /// The work does not grow with the size, but its successful calls range from `fewest` to `most`.
     UnequalWork { fewest: f64, most: f64 },
 }
@@ -197,6 +199,11 @@ fn find_doubts(series: &MeasuredSeries) -> Vec<SeriesDoubt> {
     }
     if !lossy_sizes.is_empty() {
         doubts.push(SeriesDoubt::LostCalls(lossy_sizes));
+    }
+
+    let held_up = series.sizes().iter().filter(|size| size.was_held_up());
+    if let Some(seconds) = held_up.clone().map(|size| size.queued_seconds).reduce(f64::max) {
+        doubts.push(SeriesDoubt::BusyMachine { sizes: held_up.map(|size| size.size).collect(), seconds });
     }
     doubts
 }
