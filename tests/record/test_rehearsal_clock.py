@@ -385,6 +385,7 @@ def test_changed_program_is_repeated_in_real_time_once(rehearser: Rehearser) -> 
     result = rehearser.rehearse(rehearser.python(source.format(6)), "-r", "2")
 
     assert result.code == 0 and messages(result).count("to test the clock") == 1, result.stderr
+    assert "the clock stays virtual" in messages(result)
     assert [row["exact"] for row in result.rows] == [True] * 4
 
 

@@ -76,21 +76,23 @@ def test_size_in_the_preparation_is_confirmed_by_a_run(rehearser: Rehearser) -> 
     assert "at the recorded size 3" in message_of(result)
 
 
-def test_agents_that_claim_tasks_give_a_larger_team_no_row(rehearser: Rehearser) -> None:
+@pytest.mark.parametrize("kept_messages", [99, 5])
+def test_agents_that_claim_tasks_give_another_team_no_row(rehearser: Rehearser, kept_messages: int) -> None:
     source = f"""{POOL}
-    left, chats = [f"T{{task}}" for task in range(6)], [[] for _ in range(n)]
+    left, chats = [f"T{{task}}" for task in range(9)], [[] for _ in range(n)]
     def turn(number):
         chats[number].append(dict(role="user", content=" ".join(left[number : number + 1])))
-        data = json.dumps(dict(model="echoes", messages=chats[number])).encode()
+        data = json.dumps(dict(model="echoes", messages=chats[number][-{kept_messages}:])).encode()
         chats[number].append(json.load(urllib.request.urlopen(CHAT, data))["choices"][0]["message"])
         return chats[number][-1]["content"].strip()
     while left and len(chats[0]) < 16:
         done = together(turn, range(n))
         left = [task for task in left if task not in done]
     """
-    result = rehearse(rehearser, source, 2, "2,3")
+    result = rehearse(rehearser, source, 3, "2,3,4")
 
-    assert sizes_of(result) == [2] and "has 8 turns instead of 3" in message_of(result)
+    assert sizes_of(result) == [3] and message_of(result).count("has 8 turns instead of 3") == 2, result.stderr
+    assert "An extra run at size 3" in result.stderr
 
 
 def test_program_that_drops_duplicate_replies_gives_a_larger_team_no_row(rehearser: Rehearser) -> None:
@@ -124,6 +126,29 @@ def test_planner_that_is_told_the_size_has_no_result(rehearser: Rehearser, size:
     result = rehearse(rehearser, PLANNER, 3, f"3,{size}")
 
     assert sizes_of(result) == [3] and "the model is told the size" in message_of(result)
+
+
+def test_planner_is_found_although_its_prompt_has_the_time_and_an_id(rehearser: Rehearser) -> None:
+    source = f"""{POOL}
+    import datetime, uuid
+    prompt = f"Name {{n}} topics. It is {{datetime.datetime.now().isoformat()}}, in session {{uuid.uuid4()}}"
+    topics = range(int(re.search(r"\\d+", ask("echoes", prompt))[0]))
+    together(lambda number: ask(prompt=f"Topic {{number}}"), topics[:n])
+    """
+    result = rehearse(rehearser, source, 4, "2,6")
+
+    assert (result.code, sizes_of(result)) == (1, [2]) and "the model is told the size" in message_of(result)
+
+
+def test_pool_with_the_time_in_its_prompts_keeps_its_rows(rehearser: Rehearser) -> None:
+    source = f"""{POOL}
+    import datetime
+    ask(prompt=f"Split this into 6 parts of 2 pages. It is {{datetime.datetime.now().isoformat()}}")
+    together(lambda number: ask(prompt=f"Part {{number}} at {{datetime.datetime.now().isoformat()}}"), range(6))
+    """
+    result = rehearse(rehearser, source, 4, "1,2,6")
+
+    assert (result.code, sizes_of(result)) == (0, [1, 2, 6]), result.stderr
 
 
 def test_single_recorded_agent_says_nothing_of_a_team(rehearser: Rehearser) -> None:

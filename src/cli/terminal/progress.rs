@@ -69,6 +69,15 @@ impl Progress {
         }
     }
 
+    /// Reports a run that gets no row.
+    pub(in crate::cli) fn start_extra_run(&self, size: u32) {
+        self.set_suffix(format!(", and an extra run at size {size}"));
+        if self.last_line.is_some() {
+            let _ =
+                writeln!(std::io::stderr(), "An extra run at size {size} tests whether the replies steer the program");
+        }
+    }
+
     /// Like [`Progress::start_run`], for runs that are too many to get a line each.
     pub(in crate::cli) fn start_short_run(&self, done: usize, run: &dyn Display) {
         self.set_suffix(format!(", at {run}"));

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use super::file::{Reply, ReplyFile};
 use super::hash::{digest, mix, word_hash};
+use super::order::stable_words;
 use super::prompt::whole_text;
 use super::request::Request;
 
@@ -23,7 +24,7 @@ pub(super) struct Call {
     tokens: u64,
     seconds: Range<f64>,
     is_recorded: bool,
-    /// A hash of the prompt without its numbers.
+    /// A hash of the prompt without its numbers, dates and ids.
     wording: u64,
     /// The hashes of those numbers.
     numbers: Vec<u32>,
@@ -54,15 +55,17 @@ impl Observer {
     ) {
         let text = whole_text(&request.body);
         let is_recorded = recorded.contains(&request.prompt.whole) || recorded.contains(&request.exact);
-        let pieces = split_numbers(&text);
         let mut told_sizes = Vec::new();
         if !is_recorded {
+            let pieces = split_numbers(&text);
             told_sizes.extend(self.possible_sizes.iter().copied().filter(|&other| {
                 with_other_size(&pieces, self.size, other).any(|text| recorded.contains(&digest(&[salt, &text])))
             }));
         }
 
-        let (numbers, words): (Vec<&str>, Vec<&str>) = pieces.iter().partition(|piece| is_number(piece));
+        let words = stable_words(&request.prompt.text).filter_map(|word| str::from_utf8(word).ok());
+        let (numbers, words): (Vec<&str>, Vec<&str>) =
+            words.flat_map(split_numbers).partition(|piece| is_number(piece));
         self.conduct.calls.push(Call {
             step: reply.place.step,
             turn: request.turn,
@@ -146,6 +149,18 @@ impl Conduct {
         self.calls.iter().map(|call| (call.turn + 1, call.step)).max().unwrap_or_default()
     }
 
+    /// Like [`Conduct::longest_conversation`], but also counts the turns that a program has cut from its history. Those
+    /// show in the calls of a step for each of its conversations. So do branches, which is why the size must be equal.
+    pub(crate) fn most_turns(&self) -> (u32, usize) {
+        let mean_turns = self.steps().into_iter().filter_map(|step| {
+            let turns = self.calls.iter().filter(|call| call.step == step).map(|call| call.turn);
+            let first = turns.clone().min()?;
+            let conversations = turns.clone().filter(|&turn| turn == first).count();
+            Some(((turns.count() / conversations) as u32, step))
+        });
+        mean_turns.fold(self.longest_conversation(), Ord::max)
+    }
+
     /// Returns true if a step has several replies in one turn, from `first_turn` on.
     pub(crate) fn has_alternatives(&self, step: usize, first_turn: u32) -> bool {
         let mut turns: BTreeMap<u32, usize> = BTreeMap::new();
@@ -156,19 +171,30 @@ impl Conduct {
     }
 
     /// Returns the step of a call that tells the model the size, and for which the rest of the program waits.
-    pub(crate) fn step_told_size(&self, size: u32, recorded_size: u32) -> Option<usize> {
-        let told: Vec<&Call> = self.calls.iter().filter(|call| call.told_sizes.contains(&recorded_size)).collect();
+    ///
+    /// `plain` is a run of the recorded size, or empty. It shows such a call even if the prompt has a date or was edited.
+    pub(crate) fn step_told_size(&self, size: u32, recorded_size: u32, plain: &Conduct) -> Option<usize> {
+        let hashes = [size, recorded_size].map(|number| word_hash(&number.to_string()));
+        let is_told = |call: &&Call| call.told_sizes.contains(&recorded_size) || call.replaces_size(plain, hashes);
+        let told: Vec<&Call> = self.calls.iter().filter(is_told).collect();
         // Every worker of a pool may be told how many there are.
         if 2 * told.len() > self.calls.len() {
             return None;
         }
+        told.into_iter().find(|call| self.waits_for(call, hashes[0])).map(|call| call.step)
+    }
+
+    /// Returns true if the program waits for a call with a new prompt that has this number.
+    pub(crate) fn may_be_told_size(&self, size: u32) -> bool {
         let size = word_hash(&size.to_string());
-        let planner = told.into_iter().find(|&call| {
-            let mut others = self.calls.iter().filter(|&other| !std::ptr::eq(other, call));
-            let is_followed = others.clone().any(|other| other.seconds.start > call.seconds.start);
-            is_followed && !others.any(|other| call.overlaps(other) || call.has_sibling(other, size))
-        });
-        planner.map(|call| call.step)
+        self.calls.iter().any(|call| !call.is_recorded && call.numbers.contains(&size) && self.waits_for(call, size))
+    }
+
+    /// Returns true if a call runs alone before others, and is not one of a numbered series.
+    fn waits_for(&self, call: &Call, size: u32) -> bool {
+        let mut others = self.calls.iter().filter(|&other| !std::ptr::eq(other, call));
+        let is_followed = others.clone().any(|other| other.seconds.start > call.seconds.start);
+        is_followed && !others.any(|other| call.overlaps(other) || call.has_sibling(other, size))
     }
 }
 
@@ -177,6 +203,19 @@ impl Call {
         /// A clock that stands counts in whole microseconds.
         const TOLERANCE_S: f64 = 1e-3;
         other.seconds.start + TOLERANCE_S < self.seconds.end && self.seconds.start + TOLERANCE_S < other.seconds.end
+    }
+
+    /// Returns true if the `plain` run lacks this prompt, but has one with the recorded size where this has the size.
+    fn replaces_size(&self, plain: &Conduct, [size, recorded_size]: [u32; 2]) -> bool {
+        if self.is_recorded || !self.numbers.contains(&size) {
+            return false;
+        }
+        let mut alike = plain.calls.iter().filter(|other| other.wording == self.wording);
+        let has_recorded_size = |other: &Call| {
+            let mut pairs = self.numbers.iter().zip(&other.numbers);
+            pairs.all(|(&own, &others)| own == others || (own, others) == (size, recorded_size))
+        };
+        alike.clone().all(|other| other.numbers != self.numbers) && alike.any(has_recorded_size)
     }
 
     /// Returns true if another prompt differs only where this one has the size, as "reviewer 7" and "reviewer 8" do.

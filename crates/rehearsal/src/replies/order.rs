@@ -40,11 +40,7 @@ impl RequestOrder {
 /// Returns the words without dates and ids. Each number starts with its length, so that 9 comes before 10.
 pub(super) fn sort_key(text: &str) -> Vec<u8> {
     let mut key = Vec::with_capacity(text.len());
-    for word in text.as_bytes().split(|&byte| !is_in_word(byte)) {
-        let word = word.strip_suffix(b".").or(word.strip_suffix(b":")).unwrap_or(word);
-        if word.is_empty() || is_date_or_id(word) {
-            continue;
-        }
+    for word in stable_words(text) {
         for part in word.chunk_by(|one, other| one.is_ascii_digit() == other.is_ascii_digit()) {
             if part[0].is_ascii_digit() {
                 key.push(part.len() as u8);
@@ -54,6 +50,13 @@ pub(super) fn sort_key(text: &str) -> Vec<u8> {
         key.push(0);
     }
     key
+}
+
+/// Returns the words that are the same in every run, which leaves out dates and ids.
+pub(super) fn stable_words(text: &str) -> impl Iterator<Item = &[u8]> {
+    let words = text.as_bytes().split(|&byte| !is_in_word(byte));
+    let words = words.map(|word| word.strip_suffix(b".").or(word.strip_suffix(b":")).unwrap_or(word));
+    words.filter(|word| !word.is_empty() && !is_date_or_id(word))
 }
 
 fn is_in_word(byte: u8) -> bool {

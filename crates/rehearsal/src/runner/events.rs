@@ -30,6 +30,8 @@ pub enum News {
     /// A line of the program's output.
     Output(String),
     Clock(ClockRemark),
+    /// The run has ended, and an extra one at this size looks for signs that the replies steer the program.
+    Probing(u32),
 }
 
 pub struct Run {

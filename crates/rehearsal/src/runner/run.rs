@@ -108,6 +108,7 @@ fn test_clock(job: &Job<'_>, doubted: Attempt, [span, recorded]: [Span; 2]) -> R
     let Outcome::Finished(calls) = &attempt.outcome else { return Ok(Some(attempt)) };
     let real_span = Span::new(calls);
     if span.agrees_with(real_span) {
+        job.remark(ClockRemark::Agreement);
         // Only this one can be exact.
         return Ok(Some(doubted));
     }

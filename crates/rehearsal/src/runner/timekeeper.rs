@@ -26,6 +26,8 @@ pub enum ClockRemark {
     OtherSpan([f64; 2]),
     /// The same, but the user has chosen the virtual clock.
     UntestedSpan([f64; 2]),
+    /// Real time has given the same span, apart from the waits for a core.
+    Agreement,
     /// The spans of one run in virtual and in real time.
     Disagreement([f64; 2]),
     /// The first run has failed, and is made again in real time.

@@ -79,6 +79,9 @@ fn describe(remark: &ClockRemark) -> String {
         ClockRemark::Flowed(cause) => {
             format!("a run is not exact, because {}, so a busy machine changes its time", describe_flow(cause))
         }
+        ClockRemark::Agreement => {
+            "real time gave the same span, apart from waits for a core, so the clock stays virtual".to_owned()
+        }
         ClockRemark::Disagreement(spans) => {
             let [jumping, real] = spans.map(number::seconds);
             format!(

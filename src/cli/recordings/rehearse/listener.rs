@@ -64,6 +64,7 @@ impl<'a, 'path> Listener<'a, 'path> {
         match news {
             News::Started => self.progress.start_run(position, combination),
             News::Answered(calls) => self.progress.count_calls(combination, calls),
+            News::Probing(size) => self.progress.start_extra_run(size),
             News::Output(line) => self.console.verbose(&line),
             News::Clock(remark) if self.clock_remarks.contains(&remark) => {}
             News::Clock(remark) => {

@@ -23,7 +23,9 @@ pub(super) fn describe(mismatch: &Mismatch, size: u32, file: &ReplyFile) -> Stri
 fn cause(difference: &Difference) -> String {
     match difference {
         Difference::Endpoint { recorded } => format!("the recorded calls went to {}", one_line(recorded)),
-        Difference::Model { recorded: Some(recorded) } => format!("the recorded model is {}", one_line(recorded)),
+        Difference::Model { recorded: Some(recorded) } => {
+            format!("the closest recorded calls have the model {}", one_line(recorded))
+        }
         Difference::Model { recorded: None } => "that model was not recorded".to_owned(),
         Difference::ToolCount { recorded, now } => format!("it has {} instead of {recorded}", plural(now, "tool")),
         Difference::Tools => "its tools have other names or fields".to_owned(),
@@ -53,11 +55,12 @@ fn remedy(differences: &[Difference], size: u32, file: &ReplyFile) -> &'static s
 
 fn may_follow_size(difference: &Difference) -> bool {
     match difference {
-        Difference::Endpoint { .. } | Difference::Model { .. } => false,
+        Difference::Endpoint { .. } => false,
         // These name agents, or count the answers of a vote.
         Difference::Setting(name) => {
             ["n", "candidate_count", "tool_choice", "tool_config", "stop", "stop_sequences"].contains(&name.as_str())
         }
+        // That includes the model, because a council has one for each member.
         _ => true,
     }
 }

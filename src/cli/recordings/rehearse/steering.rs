@@ -21,8 +21,8 @@ pub(super) fn describe(Steering { step, sign, recorded_sizes }: &Steering, size:
         }
         Sign::RepeatsStall { size, turns: [before, now] } => {
             let cause = format!(
-                "the replies steer the program. A larger team would repeat replies, but if the agents of {step} give the \
-                 same ones at the recorded size {size}, a conversation has {now} turns instead of {before}."
+                "the replies steer the program. Another team would repeat or miss replies, but if the agents of {step} \
+                 give the same ones at the recorded size {size}, a conversation has {now} turns instead of {before}."
             );
             (cause, SWEEP)
         }

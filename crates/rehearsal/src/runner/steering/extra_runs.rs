@@ -2,16 +2,17 @@
 //! first needed.
 
 use std::collections::BTreeSet;
+use std::collections::btree_map::Entry;
 use std::sync::PoisonError;
 
 use super::probes::{Finding, Findings, has_size, plain_run};
-use super::signs::{Sign, TURNS_FACTOR, compare, recorded};
+use super::signs::{Sign, TURNS_FACTOR, compare, follows_size, recorded};
 use crate::clock::Jumps;
 use crate::launch::LaunchError;
 use crate::launch::command::has_placeholder;
 use crate::replies::Conduct;
 use crate::runner::attempt::{Company, Job};
-use crate::runner::{Combination, Outcome};
+use crate::runner::{Combination, News, Outcome};
 
 /// At most this many guesses of the recorded size are tried.
 const MAX_GUESSES: usize = 3;
@@ -56,6 +57,29 @@ pub(super) fn recorded_sizes(job: &Job<'_>) -> Result<Vec<u32>, Halt> {
     Ok(confirmed.insert(Vec::new()).clone())
 }
 
+/// Compares the prompts of a run whose calls do not follow the size with those of a recorded size today. The recorded
+/// prompts themselves do not show a planner whose prompt has the date, or has been edited.
+pub(super) fn tell(job: &Job<'_>, recorded_size: u32, conduct: &Conduct) -> Result<Finding, Halt> {
+    let size = job.combination.size();
+    let recorded = recorded(&job.shared.settings.replies.index, recorded_size);
+    if !may_probe(job)
+        || follows_size(conduct.calls(), size, &recorded, recorded_size)
+        || !conduct.may_be_told_size(size)
+    {
+        return Ok(None);
+    }
+
+    let mut plain_runs = job.shared.probes.plain_runs.lock().unwrap_or_else(PoisonError::into_inner);
+    let plain = match plain_runs.entry((job.combination.arguments.clone(), recorded_size)) {
+        Entry::Occupied(known) => known.into_mut(),
+        Entry::Vacant(new) => new.insert(probe(job, plain_run(recorded_size, &job.combination.arguments))?.conduct),
+    };
+    // An edit or an axis may have changed the number of calls.
+    let step = conduct.step_told_size(size, recorded_size, plain);
+    let step = step.filter(|_| !follows_size(conduct.calls(), size, plain, recorded_size));
+    Ok(step.map(|step| (step, Sign::ToldSize)))
+}
+
 /// Runs a recorded size with the replies of these steps swapped, and returns the sign that this shows.
 pub(super) fn swap(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Result<Finding, Halt> {
     let recorded = recorded(&job.shared.settings.replies.index, size);
@@ -75,20 +99,20 @@ pub(super) fn swap(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Result<
 }
 
 /// Runs a recorded size in which all conversations of these steps get the same replies. If the agents then never finish,
-/// each reply does a part of the job, and the repeated replies of a larger team would do nothing.
+/// each reply does a part of the job. A larger team would repeat those parts, and a smaller one would miss some.
 pub(super) fn repeat(job: &Job<'_>, size: u32, steps: &BTreeSet<usize>) -> Result<Finding, Halt> {
     let recorded = recorded(&job.shared.settings.replies.index, size);
     let steps: BTreeSet<usize> = steps.iter().copied().filter(|&step| recorded.has_alternatives(step, 1)).collect();
     test_once(job, &job.shared.probes.repeats, size, &steps, &|plain: &Combination| {
         let mut run = plain.clone();
         run.conditions.uniform_steps.clone_from(&steps);
-        let (turns, step) = probe(job, run)?.conduct.longest_conversation();
-        if f64::from(turns) < TURNS_FACTOR * f64::from(recorded.longest_conversation().0) {
+        let (turns, step) = probe(job, run)?.conduct.most_turns();
+        if f64::from(turns) < TURNS_FACTOR * f64::from(recorded.most_turns().0) {
             return Ok(None);
         }
 
         let Some(usual) = probe(job, plain.clone())?.finished() else { return Ok(None) };
-        let (usual_turns, _) = usual.longest_conversation();
+        let (usual_turns, _) = usual.most_turns();
         let is_stuck = f64::from(turns) >= TURNS_FACTOR * f64::from(usual_turns);
         Ok(is_stuck.then_some((step, Sign::RepeatsStall { size, turns: [usual_turns, turns] })))
     })
@@ -168,6 +192,7 @@ impl Probe {
 }
 
 fn probe(job: &Job<'_>, mut combination: Combination) -> Result<Probe, Halt> {
+    (job.report)(News::Probing(combination.size()));
     let mut jumps = job.shared.timekeeper.jumps();
     loop {
         if jumps == Jumps::Never {

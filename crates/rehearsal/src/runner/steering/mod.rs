@@ -47,13 +47,18 @@ fn examine(job: &Job<'_>, conduct: &Conduct) -> Result<Option<u32>, Halt> {
 
     let mut found = find_sign(job, conduct, &sizes, closest);
     if found.is_none()
+        && let Some(closest) = closest
+    {
+        found = extra_runs::tell(job, closest, conduct)?;
+    }
+    if found.is_none()
         && let Some(&largest) = sizes.iter().max()
     {
         found = extra_runs::swap(job, largest, &new_steps)?;
-        // Only a larger team uses a reply twice.
-        if found.is_none() && size > largest {
+        if found.is_none() {
             found = extra_runs::repeat(job, largest, &new_steps)?;
         }
+        // Only a larger team uses a reply twice.
         if found.is_none() && size > largest {
             found = extra_runs::skip(job, largest, conduct)?;
         }
@@ -72,7 +77,7 @@ fn find_sign(job: &Job<'_>, conduct: &Conduct, sizes: &[u32], closest: Option<u3
 
     let file = &job.shared.settings.replies.index;
     for &recorded_size in sizes {
-        if let Some(step) = conduct.step_told_size(size, recorded_size)
+        if let Some(step) = conduct.step_told_size(size, recorded_size, &Conduct::default())
             && !follows_size(conduct.calls(), size, &recorded(file, recorded_size), recorded_size)
         {
             return Some((step, Sign::ToldSize));

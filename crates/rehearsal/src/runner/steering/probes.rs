@@ -7,7 +7,7 @@ use std::sync::Mutex;
 use super::signs::Sign;
 use crate::calls::Axes;
 use crate::launch::command::{PLACEHOLDER, has_placeholder, small_numbers};
-use crate::replies::{ReplyFile, RunConditions, TypedLimits};
+use crate::replies::{Conduct, ReplyFile, RunConditions, TypedLimits};
 use crate::runner::Combination;
 
 /// A step, and the sign that it shows.
@@ -25,6 +25,8 @@ pub(in crate::runner) struct Probes {
     /// True if the recorded command is known to have had those values.
     pub(super) knows_arguments: bool,
     pub(super) confirmed_sizes: Mutex<Option<Vec<u32>>>,
+    /// By the values of the axes, and the recorded size.
+    pub(super) plain_runs: Mutex<BTreeMap<(Axes, u32), Conduct>>,
     pub(super) swaps: Findings,
     pub(super) repeats: Findings,
     pub(super) skips: Findings,

@@ -76,7 +76,7 @@ impl Host for Terminal<'_> {
                 self.console.status(&format!("  | {line}"));
             }
             News::Clock(remark) => self.tell_once(clock::note(&remark)),
-            News::Output(_) | News::Answered(_) => {}
+            News::Output(_) | News::Answered(_) | News::Probing(_) => {}
         }
     }
 
