@@ -25,7 +25,7 @@ export type Question =
   | { ask: 'stated'; setup: Setup; paths: string[] }
   | { ask: 'saved'; run: Setup & Partial<RunChoice> & { crashes?: string[]; cuts?: string[] }; runs?: number }
   | { ask: 'job'; flags: Pair[]; settings: Pair[]; axes: Pair[]; is_first: boolean; is_narrow: boolean }
-  | { ask: 'forecast'; files: [string, number][]; swept: string[]; options: Record<string, string>; settings: Pair[]; axes: Pair[]; is_narrow: boolean }
+  | { ask: 'forecast'; files: [string, number][]; swept: readonly string[]; options: Record<string, string>; settings: Pair[]; axes: Pair[]; is_narrow: boolean }
   | ({ ask: 'curve'; runs?: number; replications?: number; is_first: boolean; is_narrow: boolean; details: boolean } & Setup)
   | ({ ask: 'run'; crashes: string[]; cuts: string[]; clocks: boolean; find_failure: boolean; events?: string[]; search: boolean; time_outs?: number; repeats_command: boolean; invariant?: Invariant } & RunChoice & Setup);
 
