@@ -87,7 +87,7 @@ class Recorder:
         return ["node", "job.mjs"]
 
     def typescript(self, source: str, temporary: Path) -> str:
-        """Writes a program for tsx, and returns its name. tsx needs a temporary folder with room for a socket's name."""
+        """Writes a program for tsx, and returns its name. A long temporary path would not fit into its socket."""
         self.node(source)
         self.temporary = temporary
         self.environment["TMPDIR"] = str(temporary)
