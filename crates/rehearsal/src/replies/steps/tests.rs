@@ -7,7 +7,7 @@ use crate::recorder::ReplyMatch::{Borrowed, Exact};
 use crate::replies::first_format::Hashes;
 use crate::replies::hash::word_hash;
 use crate::replies::tests::{Rehearsal, SALT, call, chat, parsed, with};
-use crate::replies::{Decision, Difference, Provider, ReplyFile, ReplyFileError, RunConditions};
+use crate::replies::{Conduct, Decision, Difference, Provider, ReplyFile, ReplyFileError, RunConditions};
 
 const DEBATER: &str = "Argue your own view.";
 
@@ -110,7 +110,11 @@ fn planner_is_told_the_size_but_a_numbered_reviewer_is_not() {
             rehearsal.decide(&chat(prompt), now_s);
         }
 
-        assert_eq!(rehearsal.provider.conduct().step_told_size(6, 3), told_step, "{second} at {start_s}");
+        assert_eq!(
+            rehearsal.provider.conduct().step_told_size(6, 3, &Conduct::default()),
+            told_step,
+            "{second} at {start_s}"
+        );
     }
 }
 
