@@ -309,7 +309,7 @@ def test_fallback_to_an_unrecorded_model_is_not_tested(rehearser):
 
     assert outcomes(found) == {"error": "recovers", "down": "not tested"}
     notes = [note["text"] for note in found["notes"]]
-    assert any("that model was not recorded" in note or "recorded model" in note for note in notes)
+    assert any("that model was not recorded" in note or "closest recorded calls" in note for note in notes)
 
 
 def test_interruption_keeps_the_findings(rehearser):

@@ -1,5 +1,7 @@
 //! The screens of `run` and `replay`.
 
+use std::fmt::Write as _;
+
 use crate::support::binary::{brooks, done};
 use crate::support::files::{project, root};
 use crate::support::text::flat;
@@ -125,7 +127,7 @@ fn page_of_a_replay_says_what_was_estimated() {
         let mut end = 0.0;
         for (item, seconds) in [2.7, 3.6, 4.2, 2.4, 5.8, 3.3].into_iter().cycle().skip(worker).take(12).enumerate() {
             end += seconds;
-            log += &format!("2027-01-05T10:00:{:02},w{worker},{worker}-{item},{seconds},50\n", end as u32);
+            writeln!(log, "2027-01-05T10:00:{:02},w{worker},{worker}-{item},{seconds},50", end as u32).unwrap();
         }
     }
     let folder = project(&[("log.csv", &log)]);
